@@ -62,15 +62,16 @@ func (c *policyCache) Parse(metadata map[string]string) *scaling.Policy {
 	if sizeOf(metadata) > maxKept {
 		return c.parser.Parse(metadata)
 	}
-	key := canonical(metadata)
+	var room [1 << 10]byte // every request comes by here, and usual metadata allocates nothing
+	key := appendCanonical(room[:0], metadata)
 	c.mu.RLock()
-	young, ok := c.young[key]
+	young, ok := c.young[string(key)]
 	grown := time.Since(c.turned) >= generation
 	c.mu.RUnlock()
 	if ok && !grown {
 		return young.policy
 	}
-	return c.admit(key, metadata)
+	return c.admit(string(key), metadata)
 }
 
 // admit puts the policy of a key into the young generation.
@@ -128,15 +129,14 @@ func sizeOf(metadata map[string]string) int {
 	return size
 }
 
-// canonical writes metadata as one string that is equal for equal maps only: keys
+// appendCanonical writes metadata as one text that is equal for equal maps only: keys
 // in order, each text after its length, as in 4:list4:jobs.
-func canonical(metadata map[string]string) string {
-	keys := make([]string, 0, len(metadata))
+func appendCanonical(text []byte, metadata map[string]string) []byte {
+	keys := make([]string, 0, 16) // on the stack
 	for key := range metadata {
 		keys = append(keys, key)
 	}
 	slices.Sort(keys)
-	text := make([]byte, 0, sizeOf(metadata)+8*len(keys))
 	for _, key := range keys {
 		for _, part := range [2]string{key, metadata[key]} {
 			text = strconv.AppendInt(text, int64(len(part)), 10)
@@ -144,5 +144,5 @@ func canonical(metadata map[string]string) string {
 			text = append(text, part...)
 		}
 	}
-	return string(text)
+	return text
 }

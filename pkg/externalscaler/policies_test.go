@@ -1,6 +1,7 @@
 package externalscaler
 
 import (
+	"bytes"
 	"maps"
 	"strconv"
 	"strings"
@@ -36,6 +37,13 @@ func TestPolicyIsParsedOnce(t *testing.T) {
 	}
 	if cache.Parse(list("mails")).Metric != "mails" || parser.parsed.Load() != 2 {
 		t.Errorf("parsed %d times, want once per distinct metadata", parser.parsed.Load())
+	}
+}
+
+func TestKnownPolicyAllocatesNothing(t *testing.T) {
+	cache, metadata := newPolicyCache(&counting{}, 1000), list(strings.Repeat("x", 500))
+	if n := testing.AllocsPerRun(10, func() { cache.Parse(metadata) }); n > 0 {
+		t.Errorf("%v allocations", n)
 	}
 }
 
@@ -131,7 +139,7 @@ func FuzzCanonical(f *testing.F) {
 	f.Add("a", "x1:b1:y", "a", "x1:b1:y", "a", "x", "b", "y")
 	f.Fuzz(func(t *testing.T, k1, v1, k2, v2, k3, v3, k4, v4 string) {
 		one, two := map[string]string{k1: v1, k2: v2}, map[string]string{k3: v3, k4: v4}
-		if got, want := canonical(one) == canonical(two), maps.Equal(one, two); got != want {
+		if got, want := bytes.Equal(appendCanonical(nil, one), appendCanonical(nil, two)), maps.Equal(one, two); got != want {
 			t.Errorf("%q and %q: equal texts %t, equal maps %t", one, two, got, want)
 		}
 	})
