@@ -176,19 +176,9 @@ func (p *Policy) staleLimit() time.Duration { return max(GapLimit, 2*p.Interval)
 // interval of 5 s it is 45 s, as for all, but with one of 300 s it is 345 s and not 600 s.
 func (p *Policy) othersLimit() time.Duration { return min(p.staleLimit(), p.Interval+GapLimit) }
 
-// quiet is how long after the last active reading a workload may be put to sleep.
-func (p *Policy) quiet() time.Duration {
-	if p.Behavior == nil {
-		return p.Cooldown
-	}
-	return max(p.Cooldown, p.Behavior.ScaleDown.Window)
-}
+// quiet is how long after the last active reading a stabilised workload may be put to sleep.
+func (p *Policy) quiet() time.Duration { return max(p.Cooldown, p.Behavior.ScaleDown.Window) }
 
-// memory is how long what a record of this policy holds may still matter.
-func (p *Policy) memory() time.Duration {
-	longest := max(p.quiet(), algorithm.MaxWindow)
-	if p.Behavior != nil {
-		longest = max(longest, p.Behavior.LongestPeriod())
-	}
-	return longest
-}
+// memory is how long what a record of this policy holds may still matter. No legal window or
+// period is longer than MaxWindow.
+func (p *Policy) memory() time.Duration { return max(p.Cooldown, algorithm.MaxWindow) }

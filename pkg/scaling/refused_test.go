@@ -85,3 +85,17 @@ func TestAFailedReadBeginsNoWindow(t *testing.T) {
 		t.Errorf("%d replicas after %v, want 5 after %v", replicas, now, want)
 	}
 }
+
+// TestToldOnce: of this process's last read, and of no other.
+func TestToldOnce(t *testing.T) {
+	m := newMemory(1, 0, time.Hour)
+	m.read(Key{}, 2)
+	for i, ask := range []struct {
+		at   time.Duration
+		told bool
+	}{{1, false}, {3, false}, {2, true}, {2, false}, {1, false}, {0, false}} {
+		if told := m.tell(Key{}, ask.at); told != ask.told {
+			t.Errorf("question %d, of the read at %v: told %v", i+1, ask.at, told)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -11,8 +12,8 @@ import (
 type subject struct {
 	// Package is its directory below the module's root.
 	Package string
-	// Files matches the names of its files that are; nil for all.
-	Files     *regexp.Regexp
+	// Spared are the names of its files that are not. A new file is, without anybody thinking of it.
+	Spared    []string
 	Detectors []detector
 }
 
@@ -37,11 +38,10 @@ func subjects() []subject {
 			},
 		}},
 		{Package: "pkg/activation", Detectors: []detector{tests("./pkg/activation", "./pkg/scaling")}},
-		// How a request is answered, what is remembered, how old that is, how two memories become
-		// one, and what is decided.
+		// All but what puts a decision into words.
 		{
 			Package:   "pkg/scaling",
-			Files:     regexp.MustCompile(`^(evaluation|evaluator|memory|reads|record|scope|state|step|step_(decide|move|readings|save|sight)|union)\.go$`),
+			Spared:    []string{"explain.go"},
 			Detectors: []detector{tests("./pkg/scaling")},
 		},
 		{Package: "pkg/store/memstore", Detectors: []detector{tests("./pkg/store/memstore")}},
@@ -67,7 +67,7 @@ func redisTests() detector {
 
 // breaks reports whether a mutant is in one of the subject's files.
 func (s subject) breaks(m mutant) bool {
-	return s.Files == nil || s.Files.MatchString(filepath.Base(m.File))
+	return !slices.Contains(s.Spared, filepath.Base(m.File))
 }
 
 // survivors is the file with those that are known.

@@ -1,0 +1,83 @@
+package scaling
+
+import (
+	"math"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// TestKindsInKeys: they are part of every key in Redis. A release that spelled them otherwise would
+// find no record.
+func TestKindsInKeys(t *testing.T) {
+	for kind, want := range map[string]string{
+		KindScaledObject:     "ScaledObject/shop/worker/apps/Deployment/worker/jobs",
+		KindStabilizedMetric: "StabilizedMetric/shop/worker/apps/Deployment/worker/jobs",
+	} {
+		if got := (Key{Ref{kind, "shop", "worker"}, "apps/Deployment/worker", "jobs"}).String(); got != want {
+			t.Errorf("key %s, want %s", got, want)
+		}
+	}
+}
+
+// TestRecordOutlivesItsPolicy: it is kept for the longest legal window or a longer cooldown, and then
+// for the hour of ForgetAfter.
+func TestRecordOutlivesItsPolicy(t *testing.T) {
+	for cooldown, want := range map[time.Duration]time.Duration{time.Minute: 2 * time.Hour, 24 * time.Hour: 25 * time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			r, req := newRig(1), request("a")
+			req.Policy.Cooldown = cooldown
+			r.Evaluate(t.Context(), req)
+			if r.store.ttl != want {
+				t.Errorf("cooldown %v: kept for %v, want %v", cooldown, r.store.ttl, want)
+			}
+		})
+	}
+}
+
+func TestOthersLimit(t *testing.T) {
+	for interval, want := range map[time.Duration]time.Duration{5 * time.Second: 45 * time.Second, 300 * time.Second: 345 * time.Second} {
+		if got := (&Policy{Interval: interval}).othersLimit(); got != want {
+			t.Errorf("interval %v: %v, want %v", interval, got, want)
+		}
+	}
+}
+
+func TestPolicySharedUnderAnotherName(t *testing.T) {
+	own := request("a").Policy
+	shared := own.SharedAs(&Policy{Metric: "other", Target: 7000})
+	if shared.Metric != "other" || shared.Target != 7000 || shared.Behavior != own.Behavior || own.Metric != "m" {
+		t.Errorf("%+v is shared as %+v", own, shared)
+	}
+}
+
+// TestWrongPolicyCanSleep: one whose triggers could not be parsed is not told to be always active.
+func TestWrongPolicyCanSleep(t *testing.T) {
+	if d := Step(Input{Policy: &Policy{Invalid: ErrBadPolicy}, Observation: Observation{ToZero: true}}).Decision; !d.CanSleep {
+		t.Error("it cannot sleep")
+	}
+}
+
+func TestTraceOfACount(t *testing.T) {
+	const now = time.Hour
+	p := request("a").Policy
+	p.Triggers[0].Counts = true
+	for _, test := range []struct {
+		name        string
+		reading     Reading
+		recommended int32
+		fault       string
+	}{
+		{"a part of a replica is one", Reading{Known: true, At: now, Value: 2.1}, 3, ""},
+		{"more than there can be", Reading{Known: true, At: now, Value: 1e12}, math.MaxInt32, ""},
+		{"as old as it may be", Reading{Known: true, At: now - GapLimit, Value: 2}, 2, ""},
+		{"older", Reading{Known: true, At: now - GapLimit - 1, Value: 2}, 0, "jobs at a: the last reading is older than 45s"},
+		{"never read", Reading{}, 0, "no reading yet of jobs at a"},
+	} {
+		test.reading.Query = "jobs at a"
+		got := Basis{Policy: p, Readings: []Reading{test.reading}, Clock: now}.Triggers()[0]
+		if got.Recommended != test.recommended || got.Error != test.fault || got.Known != test.reading.Known || got.WithinTolerance {
+			t.Errorf("%s: %+v", test.name, got)
+		}
+	}
+}
