@@ -107,6 +107,7 @@ func (v *evaluation) look(ctx context.Context, req *Request, full error) (err er
 // the count is held, else there is only the error.
 func (v *evaluation) refuse(err error) {
 	if v.policy.Invalid != nil || errors.Is(err, ErrBadPolicy) || errors.Is(err, ErrTooMany) {
+		v.memory.doubt(v.key)
 		bad := *v.policy
 		bad.Invalid, v.policy = err, &bad
 		v.now = time.Now()

@@ -70,6 +70,7 @@ func (s *step) run() {
 		s.changed = false
 		return
 	}
+	s.endUnrecorded()
 	s.seed()
 	s.noteMove()
 	s.noteZero()

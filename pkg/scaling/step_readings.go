@@ -24,7 +24,7 @@ func (s *step) takeOutcomes() {
 		}
 	default:
 		if wasFailing && hadReadings {
-			s.endBlindTime()
+			s.endBlindTime(s.rec.GoodAt)
 		} else if hadReadings && s.now-s.rec.ReadAt > s.p.staleLimit() {
 			s.endGap(wasWorking, wasQuiet)
 		}
@@ -67,14 +67,28 @@ func (s *step) filed() []Reading {
 	return readings
 }
 
-// endBlindTime: readings failed while somebody asked, and now they answer again.
+// endUnrecorded ends the blind time that the next reading would not show to be one.
+//
+// A silence in the record is a gap only for a process that would have recorded a question. One that
+// has just started, was without the store, or had to refuse the policy cannot say that nobody asked:
+// a typo that is mended after five minutes, between two empty readings, would take 20 pods to 1.
+func (s *step) endUnrecorded() {
+	switch {
+	case s.in.Blind && s.failing(): // the failures are about to be dropped, with all readings
+		s.endBlindTime(s.rec.GoodAt)
+	case s.in.Unsure && s.now-s.rec.EvaluatedAt > s.p.staleLimit():
+		s.endBlindTime(s.rec.EvaluatedAt)
+	}
+}
+
+// endBlindTime: since a moment nothing could be read, though somebody may have asked.
 // That time is no quiet time, and unless it was short the present count stands as
 // a recommendation, so that nothing falls before a window of seeing has passed.
 // Short is less than the window and less than three failures in a row take, so that
 // one failed read now and then does not keep a long window full for ever. A workload at
 // zero has no cooldown that could be lengthened: it would be woken by it.
-func (s *step) endBlindTime() {
-	blind := s.now - s.rec.GoodAt
+func (s *step) endBlindTime(since time.Duration) {
+	blind := s.now - since
 	if s.rec.EverActive && s.current > 0 {
 		s.rec.LastActive = min(s.now, s.rec.LastActive+blind)
 	}
