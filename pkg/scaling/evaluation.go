@@ -62,6 +62,7 @@ func (v *evaluation) run(ctx context.Context, req *Request) *Decision {
 // decide makes a decision, unless there is no room for it.
 func (v *evaluation) decide(ctx context.Context, req *Request, full error) {
 	if err := v.look(ctx, req, full); err != nil {
+		v.memory.doubt(v.key)
 		v.refuse(err)
 		return
 	}
@@ -107,7 +108,6 @@ func (v *evaluation) look(ctx context.Context, req *Request, full error) (err er
 // the count is held, else there is only the error.
 func (v *evaluation) refuse(err error) {
 	if v.policy.Invalid != nil || errors.Is(err, ErrBadPolicy) || errors.Is(err, ErrTooMany) {
-		v.memory.doubt(v.key)
 		bad := *v.policy
 		bad.Invalid, v.policy = err, &bad
 		v.now = time.Now()

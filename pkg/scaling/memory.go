@@ -50,7 +50,7 @@ type memo struct {
 	unsavedSince time.Time
 	saveUntil    time.Time
 	// sure: this process has stored a record since it first saw the key, and since the
-	// store was last away or the policy refused.
+	// store was last away or a question refused.
 	sure bool
 	// lost: the store lacks what others may have known, and no step has allowed for it.
 	// Of several requests at once the one that notices need not be the one that stores.
@@ -212,10 +212,13 @@ func (m *memory) away(key Key, st *state) {
 	m.doubt(key)
 }
 
-// doubt notes that the record may miss answers from now on: the store is away, or the policy is refused.
+// doubt notes that the record may miss answers from now on: the store is away, or a question is refused.
 func (m *memory) doubt(key Key) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if last, ok := m.last[policyName{key.Ref, key.Record}]; ok && key.Target == "" { // the cluster does not show it
+		key = last.decision.Key
+	}
 	if known, ok := m.known[key]; ok { // a stranger gets no memo, and is doubted anyway
 		known.sure = false
 	}

@@ -24,7 +24,7 @@ func (s *step) takeOutcomes() {
 		}
 	default:
 		if wasFailing && hadReadings {
-			s.endBlindTime(s.rec.GoodAt)
+			s.endBlindTime()
 		} else if hadReadings && s.now-s.rec.ReadAt > s.p.staleLimit() {
 			s.endGap(wasWorking, wasQuiet)
 		}
@@ -73,25 +73,31 @@ func (s *step) filed() []Reading {
 // has just started, was without the store, or had to refuse the policy cannot say that nobody asked:
 // a typo that is mended after five minutes, between two empty readings, would take 20 pods to 1.
 func (s *step) endUnrecorded() {
-	switch {
+	switch silence := s.now - s.rec.EvaluatedAt; {
 	case s.in.Blind && s.failing(): // the failures are about to be dropped, with all readings
-		s.endBlindTime(s.rec.GoodAt)
-	case s.in.Unsure && s.now-s.rec.EvaluatedAt > s.p.staleLimit():
-		s.endBlindTime(s.rec.EvaluatedAt)
+		s.endBlindTime()
+	case s.in.Unsure && !s.failing() && silence > s.p.staleLimit():
+		s.pauseCooldown(silence)
+		s.rec = s.rec.sighted(s.now, s.current)
 	}
 }
 
-// endBlindTime: since a moment nothing could be read, though somebody may have asked.
-// That time is no quiet time, and unless it was short the present count stands as
-// a recommendation, so that nothing falls before a window of seeing has passed.
-// Short is less than the window and less than three failures in a row take, so that
-// one failed read now and then does not keep a long window full for ever. A workload at
-// zero has no cooldown that could be lengthened: it would be woken by it.
-func (s *step) endBlindTime(since time.Duration) {
-	blind := s.now - since
+// pauseCooldown takes a time off what has passed of the cooldown. A workload at zero has none that
+// could be lengthened: it would be woken by it.
+func (s *step) pauseCooldown(blind time.Duration) {
 	if s.rec.EverActive && s.current > 0 {
 		s.rec.LastActive = min(s.now, s.rec.LastActive+blind)
 	}
+}
+
+// endBlindTime: readings failed while somebody asked, and now they answer again.
+// That time is no quiet time, and unless it was short the present count stands as
+// a recommendation, so that nothing falls before a window of seeing has passed.
+// Short is less than the window and less than three failures in a row take, so that
+// one failed read now and then does not keep a long window full for ever.
+func (s *step) endBlindTime() {
+	blind := s.now - s.rec.GoodAt
+	s.pauseCooldown(blind)
 	if blind >= max(min(GapLimit, s.downWindow()), 4*s.p.Interval) {
 		s.rec = s.rec.sighted(s.now, s.current)
 	}

@@ -33,6 +33,20 @@ func TestUnansweredIsNotQuiet(t *testing.T) {
 				r.askAfter(t, sync, r.Evaluator, wrong, 100)
 			}
 		}, time.Minute, 45 * time.Second},
+		{"one read fails, and then the policy is wrong: the time counts once", func(t *testing.T, r *rig) {
+			t.Helper()
+			r.source.fail("a")
+			r.askAfter(t, sync, r.Evaluator, request("a"), 0)
+			r.askAfter(t, 5*time.Minute, r.Evaluator, wrong, 0)
+			clear(r.source.fails)
+		}, time.Minute, 45 * time.Second},
+		{"the cluster does not show the object", func(t *testing.T, r *rig) {
+			t.Helper()
+			seen := r.observer.obs
+			r.observer.obs, r.observer.err = Observation{}, ErrUnobserved
+			r.askAfter(t, 5*time.Minute, r.Evaluator, request("a"), 100)
+			r.observer.obs, r.observer.err = seen, nil
+		}, time.Minute, 45 * time.Second},
 		{"the source fails, and then the replica is dead", func(t *testing.T, r *rig) {
 			t.Helper()
 			r.source.fail("a")
@@ -62,4 +76,17 @@ func TestUnansweredIsNotQuiet(t *testing.T) {
 			})
 		}
 	}
+}
+
+// TestUnansweredForThreeIntervals: that is less than failed reads take to hold a count, and longer
+// than the window.
+func TestUnansweredForThreeIntervals(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, req, wrong := newRig(20), request("a"), request("a")
+		req.Policy.Interval, wrong.Policy.Invalid = 30*time.Second, ErrBadPolicy
+		r.askAfter(t, 0, r.Evaluator, req, 100)
+		r.askAfter(t, 30*time.Second, r.Evaluator, req, 0)
+		r.askAfter(t, 45*time.Second, r.Evaluator, wrong, 100)
+		wantReplicas(t, r.askAfter(t, 45*time.Second, r.Evaluator, req, 0), 20)
+	})
 }
