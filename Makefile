@@ -108,7 +108,7 @@ fuzz: ## Run every fuzz target for FUZZTIME (60s)
 	done
 
 bench: ## Measure every figure beside its baseline, and write docs/performance.md
-	$(GO) run ./test/bench -write
+	$(GO) run ./test/bench -apart -write
 
 soak: ## Let policies come and go for half an hour, and see what is left
 	$(GO) run ./test/bench -rows '^soak$$' -write
