@@ -201,7 +201,8 @@ func (c cell) sentence(w *world, p *players, f fault, healed, length time.Durati
 		*book
 		workload string
 		moves    *moves
-	}{{p.keda.book, kedaWorker, w.worker}, {p.native.book, nativeWorker, w.native}} {
+		scalers  []string
+	}{{p.keda.book, kedaWorker, w.worker, p.witness.names}, {p.native.book, nativeWorker, w.native, nil}} {
 		t := trial{replicas: side.replicas}
 		if f.blind {
 			t.blind = span{w.load.fault, healed}
@@ -221,6 +222,7 @@ func (c cell) sentence(w *world, p *players, f fault, healed, length time.Durati
 		}
 		t.reference = early.lower(late)
 		v := t.judge(side.answers)
+		v.rollCall(side.answers, append([]string{client}, side.scalers...), length-aftermath/2)
 		r.add(v, side.errors)
 		if side.workload == kedaWorker {
 			r.Silence = silence(side.answers, length).Seconds()

@@ -12,13 +12,18 @@ import (
 	"google.golang.org/grpc/resolver/manual"
 )
 
-// client is the name of answers to whoever the round robin chose.
-const client = "client"
+// The names of answers of whoever the round robin chose: to a call, and on a push stream.
+const (
+	client = "client"
+	stream = "stream"
+)
 
 const (
 	// pollPeriod and syncPeriod are how often KEDA polls and the HPA syncs.
 	pollPeriod = time.Second
 	syncPeriod = time.Second
+	// streamPeriod is how often KEDA opens a push stream, at most.
+	streamPeriod = 2 * time.Second
 	// syncLimit ends what an HPA asks: it is the API server's. KEDA's polls have none.
 	syncLimit = time.Minute
 	// kedaCooldown is KEDA's own.
@@ -68,11 +73,12 @@ func (b *book) note(from string, asked time.Duration, err error, fill func(*answ
 	b.answers = append(b.answers, a)
 }
 
-// run polls and syncs until the context ends.
+// run polls, syncs and listens until the context ends.
 func (k *keda) run(ctx context.Context) {
 	var running sync.WaitGroup
 	running.Go(func() { every(ctx, pollPeriod, k.poll) })
 	running.Go(func() { every(ctx, syncPeriod, k.sync) })
+	running.Go(func() { every(ctx, streamPeriod, k.listen) })
 	running.Wait()
 }
 
@@ -105,6 +111,21 @@ func (k *keda) poll(ctx context.Context) {
 		k.lastActive = k.now()
 	case replicas > 0 && k.now()-k.lastActive >= kedaCooldown:
 		k.write(ctx, 0)
+	}
+}
+
+// listen writes down what one push stream says until it ends. Waking is left to the next poll.
+func (k *keda) listen(ctx context.Context) {
+	pushes, err := k.scaler.StreamIsActive(ctx, k.object)
+	if err != nil {
+		return
+	}
+	for {
+		got, err := pushes.Recv()
+		if err != nil {
+			return
+		}
+		k.note(stream, k.now(), nil, func(a *answer) { a.tells, a.active = true, got.GetResult() })
 	}
 }
 

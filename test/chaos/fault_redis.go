@@ -13,12 +13,12 @@ import (
 func redisFaults() []fault {
 	everywhere, withPrimary := setups, []string{sentinel, cluster3}
 	return []fault{
-		{name: "Redis restarted, its memory lost", setups: everywhere, inject: restartRedis},
-		{name: "FLUSHALL", setups: everywhere, inject: flushAll},
-		{name: "Redis suspended for 30 s", setups: everywhere, lasts: 30 * time.Second, inject: suspendRedis},
-		{name: "primary lost", setups: withPrimary, inject: losePrimary},
-		{name: "Redis' clock 10 min fast", setups: everywhere, inject: redisClockBy(10 * time.Minute)},
-		{name: "Redis' clock 10 min slow", setups: everywhere, inject: redisClockBy(-10 * time.Minute)},
+		{name: "Redis restarted, its memory lost", setups: everywhere, forgets: true, inject: restartRedis},
+		{name: "FLUSHALL", setups: everywhere, forgets: true, inject: flushAll},
+		{name: "Redis suspended for 30 s", setups: everywhere, lasts: 30 * time.Second, forgets: true, inject: suspendRedis},
+		{name: "primary lost", setups: withPrimary, forgets: true, inject: losePrimary},
+		{name: "Redis' clock 10 min fast", setups: everywhere, forgets: true, inject: redisClockBy(10 * time.Minute)},
+		{name: "Redis' clock 10 min slow", setups: everywhere, forgets: true, inject: redisClockBy(-10 * time.Minute)},
 		{name: "clock runs backwards at a failover", setups: []string{sentinel}, inject: failOverBackwards},
 		{name: "Redis out of memory", setups: everywhere, inject: fillMemory},
 		{name: "Redis evicts everything", setups: everywhere, inject: evict},

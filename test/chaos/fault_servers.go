@@ -110,7 +110,7 @@ func serverFaults() []fault {
 		{name: "split brain, all replicas stay with the old primary", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: all}.inject},
 		{name: "split brain, and the replica with the old primary killed", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: one, killed: true}.inject},
 		{name: "split brain, and all replicas with the old primary killed", setups: withSentinel, lasts: splitLasts, blind: true, inject: splitBrain{stay: all, killed: true}.inject},
-		{name: "failover to a replica that is 8 s behind", setups: withSentinel, lasts: behind + 10*time.Second, inject: loseWrites},
+		{name: "failover to a replica that is 8 s behind", setups: withSentinel, lasts: behind + 10*time.Second, forgets: true, inject: loseWrites},
 		{name: "Redis answers NOREPLICAS", setups: setups, inject: refuseWrites},
 		{name: "Redis answers MOVED", setups: []string{cluster3}, prepare: addStandby, inject: demote},
 	}
@@ -185,10 +185,10 @@ func (b splitBrain) inject(ctx context.Context, w *world) (heal, error) {
 }
 
 // split is an error unless a node is a primary beside as many as there should be: the fault
-// would not be the one that its name says.
+// would not be the one that its name says. Sentinels that elect twice make it one more, and worse.
 func (s *stores) split(ctx context.Context, old *node) error {
 	all, err := s.primaries(ctx)
-	if want := s.primaryCount() + 1; err == nil && (len(all) != want || !slices.Contains(all, old)) {
+	if want := s.primaryCount() + 1; err == nil && (len(all) < want || !slices.Contains(all, old)) {
 		err = fmt.Errorf("%d primaries, the old one among them: %v; it was no split brain", len(all), slices.Contains(all, old))
 	}
 	return err

@@ -46,6 +46,9 @@ type verdict struct {
 	// Answers were judged, of which Below are counts below the reference's, Zeros told a
 	// workload that runs to sleep and Wakes one that sleeps to run, both without reason.
 	Answers, Below, Zeros, Wakes int
+	// Pushes are the answers that came on a stream. Mute is how many of those who were asked gave
+	// no count at the end.
+	Pushes, Mute int
 	// Late is the longest time in which an answer after the other did not raise what the
 	// reference raises: nothing is taken from a workload then, but it waits.
 	Late time.Duration
@@ -74,6 +77,9 @@ func (t trial) judge(answers []answer) verdict {
 	late := map[voice][]sample{}
 	for _, a := range answers {
 		v.Answers++
+		if a.from == stream {
+			v.Pushes++
+		}
 		who := voice{a.from, a.counts}
 		late[who] = append(late[who], sample{a.answered, t.judgeOne(&v, a)})
 	}
@@ -82,6 +88,15 @@ func (t trial) judge(answers []answer) verdict {
 		v.Late = max(v.Late, disagreement(samples, 0))
 	}
 	return v
+}
+
+// rollCall blames who has given no count since a moment: to say nothing is never wrong otherwise.
+func (v *verdict) rollCall(answers []answer, asked []string, since time.Duration) {
+	for _, name := range asked {
+		if !slices.ContainsFunc(answers, func(a answer) bool { return a.from == name && a.counts && a.answered >= since }) {
+			v.blame(&v.Mute, "%s: no count since %v", name, since.Round(time.Second))
+		}
+	}
 }
 
 // judgeOne reports whether an answer is late: not what the reference raises to, but no

@@ -192,3 +192,15 @@ func TestLowerReference(t *testing.T) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
+
+func TestRollCall(t *testing.T) {
+	var v verdict
+	v.rollCall([]answer{
+		{from: "back", counts: true, answered: 95 * time.Second},
+		{from: "gone", counts: true, answered: 20 * time.Second},
+		{from: "gone", tells: true, answered: 95 * time.Second},
+	}, []string{"back", "gone", "never there"}, 90*time.Second)
+	if v.Mute != 2 || v.Examples[0] != "gone: no count since 1m30s" {
+		t.Errorf("%+v; want two who are mute", v)
+	}
+}

@@ -1,7 +1,7 @@
 // Command chaos breaks what Dashpot stands on, piece by piece and with real processes, and
 // counts what it does wrong meanwhile:
 //
-//	go run ./test/chaos                             # every cell that has no result yet
+//	go run ./test/chaos                             # every cell that has no result of this code yet
 //	go run ./test/chaos -faults FLUSHALL -seeds 7   # some, with a script of your own
 //	go run ./test/chaos -write                      # only print the table, and put it into docs/failures.md
 //
@@ -9,14 +9,14 @@
 //
 // A cell is a fault, a set-up of Redis and a seed. Two scalers and an adapter run in it,
 // all three programs as they are released, and watch a real API server. A client plays
-// KEDA and two HPAs: it polls, syncs, and writes spec.replicas as they would. A source
+// KEDA and two HPAs: it polls, syncs, listens for pushes, and writes spec.replicas. A source
 // follows the script of the seed, in which the fault has its moment. Everything that can
 // be disturbed is reached by a link of the cell's own.
 //
 // # The reference
 //
 // A run of the pure core, scaling.Step, over the same script and the same spec.replicas,
-// every 100 ms, that nothing interrupts. An answer is wrong if it is below the lowest that
+// every 20 ms, that nothing interrupts. An answer is wrong if it is below the lowest that
 // the reference decides, from two seconds before the question to two seconds after the
 // answer, and below all that ran from half a second before the question on. Two, because a reading serves for an interval of a second: the last reading of a
 // peak may be a second older than the reference's, so that its window ends a second
@@ -78,7 +78,7 @@ func (silent) Printf(context.Context, string, ...any) {}
 func command(ctx context.Context) error {
 	faultPattern := flag.String("faults", "", "take the faults whose name this `pattern` matches")
 	setupPattern := flag.String("setups", "", "take the set-ups of Redis that this `pattern` matches: "+strings.Join(setups, ", "))
-	seedList := flag.String("seeds", "1,2", "the `seeds` of each cell, with commas")
+	seedList := flag.String("seeds", "", "the `seeds` of each cell, with commas; by default 1 and 2, and 3 and 4 where something is forgotten")
 	parallel := flag.Int("parallel", 6, "how many cells to run at once")
 	path := flag.String("results", "test/chaos/results.jsonl", "what is known already, and where to add to it")
 	page := flag.String("page", "docs/failures.md", "the page with the table")
@@ -101,16 +101,21 @@ func command(ctx context.Context) error {
 	if *parallel < 1 {
 		return fmt.Errorf("-parallel %d: at least 1", *parallel)
 	}
-	todo := missing(plan, results)
-	log.Printf("%d cells, %d of them still to run", len(plan), len(todo))
+	code, err := codeOf(ctx, ".")
+	if err != nil {
+		return err
+	}
+	todo := missing(plan, ofCode(results, code))
+	log.Printf("%d cells, %d of them still to run on code %s", len(plan), len(todo), code)
 	if len(todo) > 0 {
-		if err := runAll(ctx, todo, *parallel, *path, *keep); err != nil {
+		if err := runAll(ctx, todo, *parallel, code, *path, *keep); err != nil {
 			return err
 		}
 	}
 	if results, err = readResults(*path); err != nil {
 		return err
 	}
+	results = ofCode(results, code)
 	fmt.Print(plainTable(results))
 	return faultsOf(results, plan)
 }
@@ -125,20 +130,27 @@ func plan(faultPattern, setupPattern, seedList string) ([]cell, error) {
 	if err != nil {
 		return nil, fmt.Errorf("-setups %q is no regular expression: %w", setupPattern, err)
 	}
-	var cells []cell
-	for _, word := range strings.Split(seedList, ",") {
+	var chosen []uint64
+	for word := range strings.FieldsFuncSeq(seedList, func(r rune) bool { return r == ',' }) {
 		seed, err := strconv.ParseUint(word, 10, 64)
 		if err != nil {
 			return nil, fmt.Errorf("-seeds %q: numbers from 0, with commas", seedList)
 		}
-		for _, f := range faults() {
-			for _, setup := range f.setups {
-				if byFault.MatchString(f.name) && bySetup.MatchString(setup) {
-					cells = append(cells, cell{f.name, setup, seed})
-				}
+		chosen = append(chosen, seed)
+	}
+	var cells []cell
+	for _, f := range faults() {
+		for _, setup := range f.setups {
+			seeds := chosen
+			if seeds == nil {
+				seeds = f.seeds(setup)
+			}
+			for _, seed := range seeds {
+				cells = append(cells, cell{f.name, setup, seed})
 			}
 		}
 	}
+	cells = slices.DeleteFunc(cells, func(c cell) bool { return !byFault.MatchString(c.Fault) || !bySetup.MatchString(c.Setup) })
 	if len(cells) == 0 {
 		return nil, fmt.Errorf("no fault matches -faults %q and -setups %q", faultPattern, setupPattern)
 	}
@@ -147,7 +159,7 @@ func plan(faultPattern, setupPattern, seedList string) ([]cell, error) {
 
 // runAll runs cells and writes each result down at once. A cell that the harness itself
 // could not run has none, and is told at the end.
-func runAll(ctx context.Context, cells []cell, parallel int, path, keep string) error {
+func runAll(ctx context.Context, cells []cell, parallel int, code, path, keep string) error {
 	dir := keep
 	if dir == "" {
 		var err error
@@ -176,7 +188,8 @@ func runAll(ctx context.Context, cells []cell, parallel int, path, keep string) 
 				mu.Lock()
 				if err == nil {
 					log.Printf("%v: below %d, zeros %d, wakes %d, late %.1f s, disagreement %.1f s, silence %.1f s %s", c, r.Below, r.Zeros, r.Wakes, r.Late, r.Disagreement, r.Silence, strings.Join(r.Examples, "; "))
-					err = appendResult(path, r)
+					r.Code = code
+					err = putResult(path, r)
 				}
 				if err != nil {
 					log.Printf("%v: %v", c, err)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +17,8 @@ import (
 type result struct {
 	cell
 
+	// Code is the fingerprint of the programs that ran: see codeOf.
+	Code   string `json:"code"`
 	Moment moment `json:"moment"`
 	// Answers were judged; Errors are calls without an answer.
 	Answers int `json:"answers"`
@@ -23,6 +26,9 @@ type result struct {
 	Below   int `json:"below"`
 	Zeros   int `json:"zeros"`
 	Wakes   int `json:"wakes"`
+	// Pushes are the answers that came on a stream; Mute is how many never answered again.
+	Pushes int `json:"pushes"`
+	Mute   int `json:"mute"`
 	// Late, Disagreement and Silence are in seconds, Healed in seconds from the cell's start.
 	Late         float64  `json:"late"`
 	Disagreement float64  `json:"disagreement"`
@@ -37,13 +43,15 @@ func (r *result) add(v verdict, failed int) {
 	r.Below += v.Below
 	r.Zeros += v.Zeros
 	r.Wakes += v.Wakes
+	r.Pushes += v.Pushes
+	r.Mute += v.Mute
 	r.Late = max(r.Late, v.Late.Seconds())
 	r.Examples = append(r.Examples, v.Examples...)
 }
 
 // good reports whether the cell shows what it has to show.
 func (r *result) good() bool {
-	return r.Below == 0 && r.Zeros == 0 && r.Wakes == 0 && r.Disagreement <= interval.Seconds()
+	return r.Below == 0 && r.Zeros == 0 && r.Wakes == 0 && r.Mute == 0 && r.Disagreement <= interval.Seconds()
 }
 
 // readResults reads a results file; one that is not there is empty.
@@ -68,18 +76,32 @@ func readResults(path string) ([]result, error) {
 	return results, lines.Err()
 }
 
-// appendResult adds a line to a results file.
-func appendResult(path string, r result) error {
-	line, err := json.Marshal(r)
+// putResult puts a line into a results file, in the place of that of the same cell.
+func putResult(path string, r result) error {
+	results, err := readResults(path)
 	if err != nil {
 		return err
 	}
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
-	if err != nil {
+	if i := slices.IndexFunc(results, func(old result) bool { return old.cell == r.cell }); i >= 0 {
+		results[i] = r
+	} else {
+		results = append(results, r)
+	}
+	var lines bytes.Buffer
+	for _, r := range results {
+		if err := json.NewEncoder(&lines).Encode(r); err != nil {
+			return err
+		}
+	}
+	if err := os.WriteFile(path+".new", lines.Bytes(), 0o600); err != nil {
 		return err
 	}
-	_, err = file.Write(append(line, '\n'))
-	return errors.Join(err, file.Close())
+	return os.Rename(path+".new", path) // an hour of results outlives a kill
+}
+
+// ofCode are the results that say something about the programs with this fingerprint.
+func ofCode(results []result, code string) []result {
+	return slices.DeleteFunc(slices.Clone(results), func(r result) bool { return r.Code != code })
 }
 
 // row is one line of the table: all seeds of a fault in a set-up.

@@ -13,17 +13,18 @@ func TestResultsAreResumed(t *testing.T) {
 	if results, err := readResults(path); err != nil || len(results) > 0 {
 		t.Fatalf("%v, %v; want none of a file that is not there", results, err)
 	}
-	done := result{cell: cell{"FLUSHALL", single, 1}, Moment: inDip, Answers: 100, Late: 2.5, Silence: 1.5}
-	if err := appendResult(path, done); err != nil {
-		t.Fatal(err)
+	cells := []cell{{"FLUSHALL", single, 1}, {"FLUSHALL", single, 2}, {"FLUSHALL", single, 3}}
+	for _, done := range []result{{cell: cells[0], Code: "old"}, {cell: cells[1], Code: "old"}, {cell: cells[0], Code: "new"}} {
+		if err := putResult(path, done); err != nil {
+			t.Fatal(err)
+		}
 	}
 	results, err := readResults(path)
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || len(results) != 2 {
+		t.Fatalf("%v, %v; want one result of each cell that ran", results, err)
 	}
-	todo := missing([]cell{{"FLUSHALL", single, 1}, {"FLUSHALL", single, 2}}, results)
-	if len(todo) != 1 || todo[0].Seed != 2 {
-		t.Errorf("still to run: %v, want seed 2", todo)
+	if todo := missing(cells, ofCode(results, "new")); !slices.Equal(todo, cells[1:]) {
+		t.Errorf("still to run: %v, want seed 2, which ran on other code, and 3", todo)
 	}
 	if err := os.WriteFile(path, []byte("{}\nno line\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -63,7 +64,8 @@ func TestTable(t *testing.T) {
 	if err := faultsOf(results, []cell{{"FLUSHALL", single, 1}}); err != nil {
 		t.Errorf("a good cell: %v", err)
 	}
-	for _, bad := range []cell{{"FLUSHALL", single, 2}, {"FLUSHALL", single, 3}} {
+	results = append(results, result{cell: cell{"FLUSHALL", single, 4}, Mute: 1})
+	for _, bad := range []cell{{"FLUSHALL", single, 2}, {"FLUSHALL", single, 3}, {"FLUSHALL", single, 4}} {
 		if faultsOf(results, []cell{bad}) == nil {
 			t.Errorf("%v: no error", bad)
 		}
@@ -71,18 +73,24 @@ func TestTable(t *testing.T) {
 }
 
 // TestEveryCellHasAGoodResult: the committed results have each fault in each set-up that it
-// applies to, with two scripts, and the page has what they say.
+// applies to, with two scripts or more, and the page has what they say.
 func TestEveryCellHasAGoodResult(t *testing.T) {
 	results, err := readResults("results.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}
-	all, err := plan("", "", "1,2")
+	all, err := plan("", "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := faultsOf(results, all); err != nil {
 		t.Error(err)
+	}
+	if others := len(results) - len(ofCode(results, results[0].Code)); others > 0 {
+		t.Errorf("%d results are of other code than the first: make chaos completes the table", others)
+	}
+	if !slices.ContainsFunc(results, func(r result) bool { return r.Pushes > 0 }) {
+		t.Error("no push has ever arrived")
 	}
 	known := map[cell]bool{}
 	for _, r := range results {

@@ -15,7 +15,7 @@ type plateau struct {
 // moment is a part of the script in which a fault can do a harm of its own.
 type moment string
 
-// A fault is injected in the moment that its seed chooses: seed 1 in the dip, 2 at zero.
+// A fault is injected in the moment that its seed chooses: seed 1 in the dip, 2 at zero, and so on.
 const (
 	inDip      moment = "dip"      // shorter than the window: what is forgotten scales down
 	atZero     moment = "zero"     // asleep: what is forgotten wakes
