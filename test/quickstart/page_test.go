@@ -2,6 +2,7 @@ package quickstart
 
 import (
 	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -12,7 +13,11 @@ var pages = []string{"quickstart-keda.md", "quickstart-native.md", "migrate.md"}
 
 func page(t *testing.T, name string) []Step {
 	t.Helper()
-	content, err := os.ReadFile("../../docs/" + name)
+	files, _ := filepath.Glob("../../docs/*/" + name)
+	if len(files) != 1 {
+		t.Fatalf("want one page named %s, found %v", name, files)
+	}
+	content, err := os.ReadFile(files[0])
 	if err != nil {
 		t.Fatal(err)
 	}
