@@ -41,6 +41,8 @@ type Key struct {
 	Required bool
 	// Secret: the value never appears in a message.
 	Secret bool
+	// Auth says whether a TriggerAuthentication can supply the value.
+	Auth AuthOrder
 	// Fields describe the entries of a Mapping, or of each Mapping in a List.
 	Fields []Key
 	// Meaning says in one sentence what the key is for.

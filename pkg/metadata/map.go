@@ -21,6 +21,7 @@ import (
 type Map struct {
 	path     string
 	values   map[string]string
+	auth     Auth
 	handled  map[string]bool
 	findings *findings
 }
@@ -45,7 +46,7 @@ func (m *Map) Nested(name string, values map[string]string) *Map {
 
 // Has reports whether a key is given, under any of its names.
 func (m *Map) Has(k Key) bool {
-	_, value := m.lookUp(k)
+	_, value, _ := m.lookUp(k)
 	return value != ""
 }
 
@@ -123,9 +124,13 @@ func (m *Map) Flag(k Key) bool {
 // Problem reports the value of a key as illegal, or the key as missing where it is
 // absent. detail adds what the key's legal values alone do not say; it may be empty.
 func (m *Map) Problem(k Key, detail string) {
-	name, value := m.lookUp(k)
+	name, value, fromAuth := m.lookUp(k)
 	given := " is missing"
 	switch {
+	case fromAuth:
+		given = " in " + m.auth.Name
+	case value == "" && k.Auth != NoAuth && m.auth.Name != "":
+		given += " from the metadata and " + m.auth.Name
 	case value != "" && k.Secret:
 		given = ""
 	case value != "":
@@ -202,7 +207,7 @@ func (m *Map) Warnings() []string { return m.findings.warnings }
 
 // value looks a key up, with its default. ok is false if there is none.
 func (m *Map) value(k Key) (string, bool) {
-	_, value := m.lookUp(k)
+	_, value, _ := m.lookUp(k)
 	if value == "" {
 		value = k.Default
 	}
@@ -214,7 +219,7 @@ func (m *Map) value(k Key) (string, bool) {
 
 // lookUp returns the name under which a key is given, and its value; the key's
 // first name and nothing if it is not. All its names count as handled.
-func (m *Map) lookUp(k Key) (name, value string) {
+func (m *Map) lookUp(k Key) (name, value string, fromAuth bool) {
 	name = k.Name
 	for _, candidate := range m.names(k) {
 		m.handled[candidate] = true
@@ -222,7 +227,14 @@ func (m *Map) lookUp(k Key) (name, value string) {
 			name, value = candidate, given
 		}
 	}
-	return name, value
+	if value == "" || (k.Auth == AuthBeforeEnv && strings.HasSuffix(name, "FromEnv")) {
+		for _, candidate := range AuthParameters([]Key{k}) {
+			if given := strings.TrimSpace(m.auth.Params[candidate]); given != "" {
+				return candidate, given, true
+			}
+		}
+	}
+	return name, value, false
 }
 
 // names are all names under which a key may be given, in order of precedence. KEDA
