@@ -3,9 +3,11 @@ package externalscaler
 import (
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
+	"github.com/dashpot-project/dashpot/pkg/recent"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -24,37 +26,21 @@ const (
 	generation = 2 * time.Minute
 )
 
-// Cached returns a parser that parses each distinct metadata once, for as many policies in
-// use as most: where there are more than it has room for, each visit of KEDA's would parse
-// one anew, which is half of what a visit takes. With 200,000 they are 300 MB, and 600 MB
-// at most, where a caller floods it with metadata of no policy.
+// Cached returns a parser that parses each distinct metadata once, sized for most policies.
+// Parsing would otherwise take half of a request's time. For 200,000 policies the cache
+// takes 300 MB, and at most twice that if a client floods it.
 func Cached(parser PolicyParser, most int) PolicyParser { return newPolicyCache(parser, most) }
 
-// policyCache is the parser of Cached. Its key is the whole metadata,
-// not a hash of it: no collision can give one trigger another's policy.
-//
-// It has two generations. When the young one is full, or has lasted for long enough, it
-// becomes the old one, and what is still used moves to the young one again: what is used
-// stays, at the cost of a map lookup.
+// policyCache is keyed by the whole metadata, so no hash collision can mix up two triggers.
 type policyCache struct {
-	parser PolicyParser
-	// budget bounds each of the two generations, in bytes.
-	budget int
-
-	mu         sync.RWMutex
-	young, old map[string]parsed
-	size       int // of young
-	turned     time.Time
-}
-
-// parsed is a policy under its key, of which both generations so have the same copy.
-type parsed struct {
-	key    string
-	policy *scaling.Policy
+	parser   PolicyParser
+	policies *recent.Map[string, *scaling.Policy]
+	parsing  singleflight.Group
 }
 
 func newPolicyCache(parser PolicyParser, most int) *policyCache {
-	return &policyCache{parser: parser, budget: max(leastBudget, most*usualCost), young: map[string]parsed{}, turned: time.Now()}
+	budget := max(leastBudget, most*usualCost)
+	return &policyCache{parser: parser, policies: recent.NewBounded[string, *scaling.Policy](generation, budget, costOf)}
 }
 
 // Parse returns the policy of some metadata.
@@ -62,63 +48,32 @@ func (c *policyCache) Parse(metadata map[string]string) *scaling.Policy {
 	if sizeOf(metadata) > maxKept {
 		return c.parser.Parse(metadata)
 	}
-	var room [1 << 10]byte // every request comes by here, and usual metadata allocates nothing
-	key := appendCanonical(room[:0], metadata)
-	c.mu.RLock()
-	young, ok := c.young[string(key)]
-	grown := time.Since(c.turned) >= generation
-	c.mu.RUnlock()
-	if ok && !grown {
-		return young.policy
+	var buffer [1 << 10]byte // keeps a typical key on the stack
+	key := appendCanonical(buffer[:0], metadata)
+	if policy, ok := recent.GetBytes(c.policies, key); ok {
+		return policy
 	}
-	return c.admit(string(key), metadata)
+	return c.parseOnce(string(key), metadata)
 }
 
-// admit puts the policy of a key into the young generation.
-func (c *policyCache) admit(key string, metadata map[string]string) *scaling.Policy {
-	entry, ok := c.known(key)
-	if !ok {
-		entry = parsed{key, c.parser.Parse(metadata)}
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if other, ok := c.young[key]; ok { // somebody was faster
-		return other.policy
-	}
-	cost := costOf(key)
-	if c.size+cost > c.budget {
-		c.turn()
-	}
-	c.size += cost
-	c.young[entry.key] = entry
-	return entry.policy
+// parseOnce gives concurrent requests for one key the same policy.
+func (c *policyCache) parseOnce(key string, metadata map[string]string) *scaling.Policy {
+	result, _, _ := c.parsing.Do(key, func() (any, error) {
+		policy, ok := c.policies.Get(key)
+		if !ok {
+			policy = c.parser.Parse(metadata)
+			c.policies.Put(key, policy)
+		}
+		return policy, nil
+	})
+	policy, _ := result.(*scaling.Policy)
+	return policy
 }
 
-// costOf is what the policy of a key takes, in bytes. What is read stands in it some three times
-// more: as a question, and in the names of the record and of the metric. entryCost has room for
-// that as long as it is short.
+// costOf estimates a policy's size in bytes. A long query is held three more times: parsed,
+// in the state key and in the metric name.
 func costOf(key string) int {
 	return entryCost + len(key) + 3*max(0, len(key)-entryCost)
-}
-
-// known returns the policy of a key from either generation, after the young one has made
-// room if it was there for long enough.
-func (c *policyCache) known(key string) (entry parsed, ok bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if time.Since(c.turned) >= generation {
-		c.turn()
-	}
-	if entry, ok = c.young[key]; !ok {
-		entry, ok = c.old[key]
-	}
-	return entry, ok
-}
-
-// turn makes the young generation the old one. The caller holds the lock.
-func (c *policyCache) turn() {
-	c.old, c.young = c.young, map[string]parsed{}
-	c.size, c.turned = 0, time.Now()
 }
 
 func sizeOf(metadata map[string]string) int {

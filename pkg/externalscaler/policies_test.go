@@ -61,7 +61,7 @@ func TestPolicyCacheIsBounded(t *testing.T) {
 		}
 	}
 	const each = 38_000 // a policy has what is read four times
-	if entries, most := len(cache.young)+len(cache.old), 2*cache.budget/each; entries > most {
+	if entries, most := cache.policies.Len(), 2*leastBudget/each; entries > most {
 		t.Errorf("%d policies kept, want %d at most", entries, most)
 	}
 	if parser.parsed.Load() != 10_001 {
@@ -82,7 +82,7 @@ func TestIdlePoliciesAreForgotten(t *testing.T) {
 				t.Error("what is used was parsed anew")
 			}
 		}
-		if kept := len(cache.young) + len(cache.old); kept != 2 { // it stands in both
+		if kept := cache.policies.Len(); kept != 2 { // it stands in both
 			t.Errorf("%d entries are kept, want the one in use, in two generations", kept)
 		}
 	})
@@ -109,8 +109,8 @@ func TestLargeMetadataIsNotKept(t *testing.T) {
 			t.Errorf("%d bytes: no policy", size)
 		}
 	}
-	if len(cache.young) != 1 {
-		t.Errorf("%d policies kept, want the one within the limit", len(cache.young))
+	if cache.policies.Len() != 1 {
+		t.Errorf("%d policies kept, want the one within the limit", cache.policies.Len())
 	}
 }
 

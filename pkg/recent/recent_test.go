@@ -41,3 +41,19 @@ func TestMap(t *testing.T) {
 		}
 	})
 }
+
+func TestBudgetEvictsUnusedEntries(t *testing.T) {
+	m := NewBounded[string, int](time.Hour, 2, func(key string) int { return len(key) })
+	m.Put("a", 1)
+	for _, key := range []string{"b", "c", "d", "e", "f"} {
+		for i := range 5 { // overwriting costs nothing
+			m.Put(key, i)
+		}
+		if value, ok := GetBytes(m, []byte("a")); !ok || value != 1 || m.Len() > 4 {
+			t.Fatalf("after %s: a = %d, %v among %d entries; want 1 among at most 4", key, value, ok, m.Len())
+		}
+	}
+	if _, ok := m.Get("b"); ok {
+		t.Error("an unused entry was not evicted")
+	}
+}
