@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"k8s.io/client-go/rest"
+
+	"github.com/dashpot-project/dashpot/internal/breaker"
 )
 
 // header marks a request as one that has been passed on.
@@ -23,6 +25,11 @@ const (
 	maxAnswer = 4 << 20
 	// maxWords is how many bytes of a refusal are kept. HPAs have them in their status.
 	maxWords = 4096
+	// breakAfter consecutive failures open the circuit breaker: one for each of the HPA
+	// controller's five workers.
+	breakAfter = 5
+	// pause is the time between probes, each of which can block one of those workers.
+	pause = 5 * time.Second
 )
 
 // server is one delegate.
@@ -32,7 +39,7 @@ type server struct {
 	root    string
 	client  *http.Client
 	slots   chan struct{}
-	breaker breaker
+	breaker *breaker.Breaker
 
 	mu sync.Mutex
 	// listed are the names that it has told last.
@@ -76,6 +83,7 @@ func connect(c Config, cluster *rest.Config) (*server, error) {
 	own.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &server{
 		Config: c, root: c.URL + "/apis/" + c.GroupVersion, client: &own, slots: make(chan struct{}, c.MaxConcurrent),
+		breaker: breaker.New(breaker.Config{Threshold: breakAfter, Pause: pause, Pacing: breaker.FromProbeStart}),
 	}, nil
 }
 
@@ -91,7 +99,7 @@ func lend(config, cluster *rest.Config) {
 // get asks for a path below the root. Its error, which does not name the delegate, is of
 // an answer that did not come.
 func (s *server) get(ctx context.Context, path string) (answer, error) {
-	if err := s.breaker.refuses(time.Now()); err != nil {
+	if err := s.breaker.Err(time.Now()); err != nil {
 		return answer{}, err
 	}
 	bounded, cancel := context.WithTimeout(ctx, s.Timeout)
@@ -101,7 +109,8 @@ func (s *server) get(ctx context.Context, path string) (answer, error) {
 	}
 	defer func() { <-s.slots }()
 	asked := time.Now()
-	if err := s.breaker.admit(asked); err != nil { // which has changed its mind meanwhile
+	probe, err := s.breaker.Allow(asked)
+	if err != nil { // it opened while this request was queued
 		return answer{}, err
 	}
 	a, err := s.ask(bounded, path)
@@ -109,13 +118,13 @@ func (s *server) get(ctx context.Context, path string) (answer, error) {
 	switch {
 	case err == nil:
 		s.answered(path)
-		s.breaker.succeed()
+		s.breaker.Success()
 	case errors.Is(ctx.Err(), context.Canceled): // nobody waits any longer, which says nothing
 	case ctx.Err() != nil && now.Sub(asked) < s.Timeout/2:
 		err = errors.New("no answer in what was left of the request's time")
 	case s.failsAlone(path): // its source is slow, and the delegate is not
 	default:
-		s.breaker.fail(now, err)
+		s.breaker.Failure(now, probe, err)
 	}
 	return a, err
 }

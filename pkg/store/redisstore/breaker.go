@@ -5,82 +5,67 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/dashpot-project/dashpot/internal/breaker"
 )
 
 const (
-	// breakerLimit is how many commands in a row a server may leave unanswered.
+	// breakerLimit consecutive commands without a response open the circuit breaker.
 	breakerLimit = 5
-	// breakerPause is how often an open breaker lets one command through, to try.
 	breakerPause = 250 * time.Millisecond
 )
 
-// breaker keeps callers from waiting for a server that does not answer. It is a hook
-// of one server's client, so that in a Cluster a dead node does not bar the others.
-// An error that the server itself sent is an answer.
-type breaker struct {
-	mu       sync.Mutex
-	failures int
-	last     string    // the latest failure; not an error to wrap: go-redis retries after network errors
-	probeAt  time.Time // when an open breaker lets the next command through
+// breakerHook is the circuit breaker of one server, so a failed Cluster node does not
+// block the others.
+type breakerHook struct{ circuit *breaker.Breaker }
+
+func newBreakerHook() *breakerHook {
+	return &breakerHook{breaker.New(breaker.Config{Threshold: breakerLimit, Pause: breakerPause, Pacing: breaker.FromLastFailure})}
 }
 
-// allow returns an error if a command must not be sent now. The time of the probe
-// moves on with each probe sent, so one that never reports back blocks nothing.
-func (b *breaker) allow(now time.Time) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.failures < breakerLimit {
-		return nil
-	}
-	if now.Before(b.probeAt) {
-		return fmt.Errorf("not asked: %d commands in a row were not answered, the last one: %s", b.failures, b.last)
-	}
-	b.probeAt = now.Add(breakerPause)
-	return nil
-}
+// openError has no Unwrap method, because go-redis would retry after a network error.
+type openError struct{ cause error }
 
-// report takes note of what became of a command.
-func (b *breaker) report(ctx context.Context, err error, now time.Time) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	var answer redis.Error
-	switch {
-	case err == nil, errors.As(err, &answer):
-		b.failures, b.last = 0, ""
-	case ctx.Err() != nil && !errors.Is(context.Cause(ctx), errSlow):
-		// The caller went away: this says nothing about the server.
-	default:
-		b.failures, b.last = b.failures+1, err.Error()
-		b.probeAt = now.Add(breakerPause)
-	}
-}
+func (e openError) Error() string { return fmt.Sprint("circuit breaker open: ", e.cause) }
 
-// underBreaker marks the context of a command that a breaker let through. A command
-// that has to connect first sends HELLO by the same hook, and is one command all the
-// same.
-type underBreaker struct{}
+// admitted marks the context of an admitted command. A new connection sends HELLO through
+// the same hook, and a probe must not be blocked by its own handshake.
+type admitted struct{}
 
 // ProcessHook implements redis.Hook.
-func (b *breaker) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+func (b *breakerHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
-		if ctx.Value(underBreaker{}) == b {
+		if ctx.Value(admitted{}) == b {
 			return next(ctx, cmd)
 		}
-		if err := ctx.Err(); err != nil { // spent on another server: no failure of this one
+		if err := ctx.Err(); err != nil { // the time was spent on another server
 			return err
 		}
-		if err := b.allow(time.Now()); err != nil {
-			return err
+		probe, err := b.circuit.Allow(time.Now())
+		if err != nil {
+			return openError{err}
 		}
-		err := next(context.WithValue(ctx, underBreaker{}, b), cmd)
+		err = next(context.WithValue(ctx, admitted{}, b), cmd)
 		settle(ctx, err)
-		b.report(ctx, err, time.Now())
+		switch {
+		case err == nil, isReply(err):
+			b.circuit.Success()
+		case ctx.Err() != nil && !errors.Is(context.Cause(ctx), errSlow): // the caller gave up
+			b.circuit.Cancel(probe)
+		default:
+			b.circuit.Failure(time.Now(), probe, err)
+		}
 		return err
 	}
+}
+
+// isReply reports whether Redis itself sent the error.
+func isReply(err error) bool {
+	var reply redis.Error
+	return errors.As(err, &reply)
 }
 
 // settle waits for a context whose deadline made a read or write fail to end: the
@@ -99,9 +84,9 @@ func isTimeout(err error) bool {
 
 // ProcessPipelineHook implements redis.Hook. Pipelines are only sent to a server
 // that a Cluster has just redirected to.
-func (b *breaker) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+func (b *breakerHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return next
 }
 
 // DialHook implements redis.Hook.
-func (b *breaker) DialHook(next redis.DialHook) redis.DialHook { return next }
+func (b *breakerHook) DialHook(next redis.DialHook) redis.DialHook { return next }

@@ -3,7 +3,6 @@ package redisstore
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"testing"
 	"testing/synctest"
@@ -27,7 +26,7 @@ func TestBreaker(t *testing.T) {
 	lost := errors.New("connection lost")
 	synctest.Test(t, func(t *testing.T) {
 		redisServer := &server{}
-		ask := (&breaker{}).ProcessHook(redisServer.process)
+		ask := newBreakerHook().ProcessHook(redisServer.process)
 		for _, step := range []struct {
 			name   string
 			after  time.Duration
@@ -60,65 +59,38 @@ func TestBreaker(t *testing.T) {
 	})
 }
 
-func TestBreakerCountsOnlyTheServersFaults(t *testing.T) {
-	canceled, cancel := context.WithCancel(t.Context())
-	cancel()
-	slow, cancel := context.WithTimeoutCause(t.Context(), 0, errSlow)
+func TestExpiredCommandIsNotSent(t *testing.T) {
+	ctx, cancel := context.WithTimeoutCause(t.Context(), 0, errSlow)
 	defer cancel()
-	for _, test := range []struct {
-		name string
-		ctx  context.Context
-		want int
-	}{
-		{"the caller left", canceled, 0},
-		{"our own deadline passed", slow, 1},
-		{"the connection broke", t.Context(), 1},
-	} {
-		b := &breaker{}
-		b.report(test.ctx, fmt.Errorf("wrapped: %w", context.DeadlineExceeded), time.Now())
-		if b.failures != test.want {
-			t.Errorf("%s: %d failures, want %d", test.name, b.failures, test.want)
-		}
-	}
-	hook := (&breaker{}).ProcessHook(func(context.Context, redis.Cmder) error {
-		t.Error("a command was sent after its deadline")
-		return nil
-	})
-	if err := hook(slow, nil); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("error %v; want DeadlineExceeded", err)
+	s := &server{}
+	if err := newBreakerHook().ProcessHook(s.process)(ctx, nil); !errors.Is(err, context.DeadlineExceeded) || s.asked > 0 {
+		t.Errorf("error %v after %d commands; want DeadlineExceeded and none", err, s.asked)
 	}
 }
 
-// Connecting is a part of the command that needs it: were its HELLO counted, a probe
-// would bar itself from connecting and the breaker stay open for ever.
-func TestBreakerCountsConnectingAsOne(t *testing.T) {
-	b := &breaker{failures: breakerLimit}
-	connected := false
-	hello := b.ProcessHook(func(context.Context, redis.Cmder) error { connected = true; return nil })
-	probe := b.ProcessHook(func(ctx context.Context, _ redis.Cmder) error { return hello(ctx, nil) })
-	if err := probe(t.Context(), nil); err != nil || !connected || b.failures != 0 {
-		t.Errorf("probe that connects: %v, connected %v, %d failures; want it to close the breaker", err, connected, b.failures)
+func TestProbeMayConnect(t *testing.T) {
+	b, s := newBreakerHook(), &server{}
+	for range breakerLimit {
+		b.circuit.Failure(time.Now().Add(-breakerPause), false, errSlow)
+	}
+	hello := b.ProcessHook(s.process)
+	if err := b.ProcessHook(hello)(t.Context(), nil); err != nil || s.asked != 1 || b.circuit.Err(time.Now()) != nil {
+		t.Errorf("error %v after %d handshakes; want one that closes the breaker", err, s.asked)
 	}
 }
 
-// The socket's timer fires before the context's: whose deadline it was must be known
-// all the same.
-func TestBreakerWaitsToLearnWhoseDeadlinePassed(t *testing.T) {
-	for _, test := range []struct {
-		name  string
-		cause error
-		want  int
-	}{
-		{"the caller's", nil, 0},
-		{"our own", errSlow, 1},
-	} {
+// The socket's timer fires just before the context's.
+func TestCallersDeadlineDoesNotOpenBreaker(t *testing.T) {
+	for cause, want := range map[error]bool{context.DeadlineExceeded: false, errSlow: true} {
 		synctest.Test(t, func(t *testing.T) {
-			ctx, cancel := context.WithTimeoutCause(t.Context(), 100*time.Microsecond, test.cause)
-			defer cancel()
-			b := &breaker{}
-			err := b.ProcessHook((&server{answer: os.ErrDeadlineExceeded}).process)(ctx, nil)
-			if err == nil || b.failures != test.want {
-				t.Errorf("%s deadline passed: %v, %d failures; want %d", test.name, err, b.failures, test.want)
+			b := newBreakerHook()
+			for range breakerLimit {
+				ctx, cancel := context.WithTimeoutCause(t.Context(), 100*time.Microsecond, cause)
+				_ = b.ProcessHook((&server{answer: os.ErrDeadlineExceeded}).process)(ctx, nil)
+				cancel()
+			}
+			if err := b.circuit.Err(time.Now()); (err != nil) != want {
+				t.Errorf("cause %q: breaker reports %v; want open: %v", cause, err, want)
 			}
 		})
 	}

@@ -29,7 +29,7 @@ func (t target) connect() redis.UniversalClient {
 		orDefault(&o.ReadTimeout, connectTimeout)
 		orDefault(&o.Protocol, plain)
 		client := redis.NewFailoverClient(&o)
-		client.AddHook(&breaker{})
+		client.AddHook(newBreakerHook())
 		return client
 	case t.cluster != nil:
 		o := *t.cluster
@@ -40,7 +40,7 @@ func (t target) connect() redis.UniversalClient {
 		orDefault(&o.ReadTimeout, connectTimeout)
 		orDefault(&o.Protocol, plain)
 		client := redis.NewClusterClient(&o)
-		client.OnNewNode(func(node *redis.Client) { node.AddHook(&breaker{}) })
+		client.OnNewNode(func(node *redis.Client) { node.AddHook(newBreakerHook()) })
 		return client
 	default:
 		o := *t.single
@@ -50,7 +50,7 @@ func (t target) connect() redis.UniversalClient {
 		orDefault(&o.ReadTimeout, connectTimeout)
 		orDefault(&o.Protocol, plain)
 		client := redis.NewClient(&o)
-		client.AddHook(&breaker{})
+		client.AddHook(newBreakerHook())
 		return client
 	}
 }
