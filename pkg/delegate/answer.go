@@ -25,7 +25,7 @@ const maxListed = 10_000
 func (s *server) values(ctx context.Context, q query) (*external_metrics.ExternalMetricValueList, error) {
 	for _, name := range []string{q.namespace, q.metric} {
 		if problems := content.IsPathSegmentName(name); name == "" || len(problems) > 0 {
-			return nil, s.status(http.StatusBadRequest, fmt.Errorf("%q is not a name that can be asked for", name))
+			return nil, s.status(http.StatusBadRequest, fmt.Errorf("%q is not a valid namespace or metric name", name))
 		}
 	}
 	where := "/namespaces/" + url.PathEscape(q.namespace) + "/" + url.PathEscape(q.metric)
@@ -83,7 +83,7 @@ func (s *server) refusal(a answer) error {
 		return s.status(a.status, words)
 	}
 	if a.status == http.StatusUnauthorized {
-		return s.status(http.StatusServiceUnavailable, fmt.Errorf("our credentials are refused: %s", a.words(said.Message)))
+		return s.status(http.StatusServiceUnavailable, fmt.Errorf("Dashpot's credentials were rejected (check tokenFile or certFile): %s", a.words(said.Message)))
 	}
 	said.TypeMeta = metav1.TypeMeta{}
 	said.Status, said.Code, said.Message = metav1.StatusFailure, int32(a.status), a.words(said.Message) //nolint:gosec // three digits

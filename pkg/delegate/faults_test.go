@@ -165,7 +165,7 @@ func TestOneSlowMetric(t *testing.T) {
 			return answering(10 * time.Millisecond)(r)
 		})
 		for range 50 {
-			if _, _, err := set.Get(t.Context(), "shop", "a-slow", nil); err == nil || err.Error() != "delegate a at https://a: no answer within 1s" {
+			if _, _, err := set.Get(t.Context(), "shop", "a-slow", nil); err == nil || err.Error() != "delegate a at https://a: no response within 1s; check the delegate or raise its timeout" {
 				t.Errorf("slow: %v", err)
 			}
 			if _, _, err := set.Get(t.Context(), "shop", "a-fast", nil); err != nil {
@@ -193,7 +193,7 @@ func TestWaitingForATurn(t *testing.T) {
 				switch {
 				case err == nil:
 					served.Add(1)
-				case err.Error() == "delegate a at https://a: 16 requests are under way, as many as maxConcurrent allows":
+				case err.Error() == "delegate a at https://a: 16 requests are already in flight; raise the delegate's maxConcurrent":
 					refused.Add(1)
 				default:
 					t.Error(err)
@@ -274,7 +274,7 @@ func TestAServerThatHangs(t *testing.T) {
 	set := connected(t, nil, Config{Name: "keda", URL: a.URL, Timeout: 100 * time.Millisecond})
 	for range 2 * breakAfter {
 		_, _, err := set.Get(t.Context(), "shop", "depth", nil)
-		if want := "delegate keda at URL: no answer within 100ms"; err == nil || ofURLs(err.Error(), a) != want {
+		if want := "delegate keda at URL: no response within 100ms; check the delegate or raise its timeout"; err == nil || ofURLs(err.Error(), a) != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

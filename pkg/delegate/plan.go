@@ -27,13 +27,13 @@ const (
 	leastTimeout  = 10 * time.Millisecond
 	mostTimeout   = 2 * time.Second
 	mostAtATime   = 1000
-	nameLegal     = "at most 63 of a-z, 0-9 and -, the first and the last a letter or digit"
+	nameLegal     = "a DNS label (up to 63 characters: a-z, 0-9 and inner dashes)"
 	urlLegal      = "https://HOST[:PORT][/PATH] with a port from 1 to 65535, without @, ? and #"
 	flagLegal     = "NAME=URL, such as keda=https://keda-operator-metrics-apiserver.keda"
 	fileLegal     = "the path of a file"
 	versionLegal  = "GROUP/VERSION, such as " + defaultGroupVersion
-	patternLegal  = "patterns of names, such as s0-redis-*"
-	labelLegal    = "keys of labels, such as scaledobject.keda.sh/name"
+	patternLegal  = "name patterns, such as s0-redis-*"
+	labelLegal    = "label keys, such as scaledobject.keda.sh/name"
 	matchLegal    = "a mapping of metrics, namespaces, labels"
 	delegateLegal = "a list of mappings, each with name and url"
 )
@@ -128,13 +128,13 @@ func (p *Plan) add(f *fields) {
 		f.conflict("certFile is %q and keyFile is %q; both must be set, or neither", c.CertFile, c.KeyFile)
 	}
 	if c.InsecureSkipVerify && c.CAFile != "" {
-		f.conflict("insecureSkipVerify is true and caFile is %q; only one of them can hold", c.CAFile)
+		f.conflict("insecureSkipVerify is true and caFile is %q; set only one of them", c.CAFile)
 	}
 	if c.InsecureSkipVerify && c.TokenFile == "" && c.CertFile == "" {
-		f.conflict("insecureSkipVerify is true, and there is neither tokenFile nor certFile; the cluster's own credentials go to no server that nobody has verified")
+		f.conflict("insecureSkipVerify is true, but Dashpot does not send its cluster credentials to an unverified server; set tokenFile or certFile, or use caFile")
 	}
 	if c.Name != "" && slices.ContainsFunc(p.delegates, func(other Config) bool { return other.Name == c.Name }) {
-		f.conflict("name is %q, as of a delegate before it; each must have its own", c.Name)
+		f.conflict("name is %q, which another delegate already uses; names must be unique", c.Name)
 	}
 	f.finish()
 	p.delegates = append(p.delegates, c)

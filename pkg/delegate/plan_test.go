@@ -97,26 +97,26 @@ more: 1
 --delegate is "keda"; it must be NAME=URL, such as keda=https://keda-operator-metrics-apiserver.keda
 --delegate "keda": url is "https://a?***"; it must be https://HOST[:PORT][/PATH] with a port from 1 to 65535, without @, ? and #
 --delegate is "***"; it must be NAME=URL, such as keda=https://keda-operator-metrics-apiserver.keda
---delegates-file FILE: delegates[0].name is "No_Name"; it must be at most 63 of a-z, 0-9 and -, the first and the last a letter or digit
+--delegates-file FILE: delegates[0].name is "No_Name"; it must be a DNS label (up to 63 characters: a-z, 0-9 and inner dashes)
 --delegates-file FILE: delegates[0].url is "http://keda"; it must be https://HOST[:PORT][/PATH] with a port from 1 to 65535, without @, ? and #
 --delegates-file FILE: delegates[0].caFile is 7; it must be the path of a file
 --delegates-file FILE: delegates[0].insecureSkipVerify is "yes"; it must be true or false
 --delegates-file FILE: delegates[0].groupVersion is "v1beta1"; it must be GROUP/VERSION, such as external.metrics.k8s.io/v1beta1
 --delegates-file FILE: delegates[0].timeout is "5m"; it must be seconds, or a duration such as 500ms, from 10ms to 2s
 --delegates-file FILE: delegates[0].maxConcurrent is 0; it must be a whole number from 1 to 1000
---delegates-file FILE: delegates[0].match.metrics is ["["]; it must be a list of patterns of names, such as s0-redis-*
---delegates-file FILE: delegates[0].match.namespaces is "shop"; it must be a list of patterns of names, such as s0-redis-*
---delegates-file FILE: delegates[0].match.labels is ["a b"]; it must be a list of keys of labels, such as scaledobject.keda.sh/name
+--delegates-file FILE: delegates[0].match.metrics is ["["]; it must be a list of name patterns, such as s0-redis-*
+--delegates-file FILE: delegates[0].match.namespaces is "shop"; it must be a list of name patterns, such as s0-redis-*
+--delegates-file FILE: delegates[0].match.labels is ["a b"]; it must be a list of label keys, such as scaledobject.keda.sh/name
 --delegates-file FILE: delegates[0].match.metric is an unknown key; it must be one of metrics, namespaces, labels
 --delegates-file FILE: delegates[0].certFile is "c" and keyFile is ""; both must be set, or neither
 --delegates-file FILE: delegates[0].ulr is an unknown key; it must be one of name, url, caFile, serverName, insecureSkipVerify, tokenFile, certFile, keyFile, groupVersion, timeout, maxConcurrent, match
 --delegates-file FILE: delegates[1].url is "***"; it must be https://HOST[:PORT][/PATH] with a port from 1 to 65535, without @, ? and #
 --delegates-file FILE: delegates[1].timeout is 0.001; it must be seconds, or a duration such as 500ms, from 10ms to 2s
---delegates-file FILE: delegates[1].name is "keda", as of a delegate before it; each must have its own
+--delegates-file FILE: delegates[1].name is "keda", which another delegate already uses; names must be unique
 --delegates-file FILE: delegates[2].match is 5; it must be a mapping of metrics, namespaces, labels
---delegates-file FILE: delegates[2].insecureSkipVerify is true and caFile is "ca"; only one of them can hold
---delegates-file FILE: delegates[2].insecureSkipVerify is true, and there is neither tokenFile nor certFile; the cluster's own credentials go to no server that nobody has verified
---delegates-file FILE: delegates[2].name is "keda", as of a delegate before it; each must have its own
+--delegates-file FILE: delegates[2].insecureSkipVerify is true and caFile is "ca"; set only one of them
+--delegates-file FILE: delegates[2].insecureSkipVerify is true, but Dashpot does not send its cluster credentials to an unverified server; set tokenFile or certFile, or use caFile
+--delegates-file FILE: delegates[2].name is "keda", which another delegate already uses; names must be unique
 --delegates-file FILE: delegates[3] is "keda"; it must be a mapping with name and url
 --delegates-file FILE: more is an unknown key; it must be one of delegates
 `)

@@ -121,7 +121,7 @@ func (s *server) get(ctx context.Context, path string) (answer, error) {
 		s.breaker.Success()
 	case errors.Is(ctx.Err(), context.Canceled): // nobody waits any longer, which says nothing
 	case ctx.Err() != nil && now.Sub(asked) < s.Timeout/2:
-		err = errors.New("no answer in what was left of the request's time")
+		err = errors.New("the request deadline passed before the delegate responded")
 	case s.failsAlone(path): // its source is slow, and the delegate is not
 	default:
 		s.breaker.Failure(now, probe, err)
@@ -167,7 +167,7 @@ func (s *server) enter(ctx context.Context) error {
 	case <-timer.C:
 	case <-ctx.Done():
 	}
-	return fmt.Errorf("%d requests are under way, as many as maxConcurrent allows", s.MaxConcurrent)
+	return fmt.Errorf("%d requests are already in flight; raise the delegate's maxConcurrent", s.MaxConcurrent)
 }
 
 func (s *server) ask(ctx context.Context, path string) (answer, error) {
@@ -187,7 +187,7 @@ func (s *server) ask(ctx context.Context, path string) (answer, error) {
 	case ctx.Err() != nil: // whatever came after it may be of a server that saw us leave
 		return answer{}, s.inWords(ctx, ctx.Err())
 	case err != nil:
-		return answer{}, fmt.Errorf("the answer breaks off: %w", s.inWords(ctx, err))
+		return answer{}, fmt.Errorf("incomplete response: %w", s.inWords(ctx, err))
 	}
 	// The request of a response is the one that was sent, with its credentials.
 	_, secret, _ := strings.Cut(response.Request.Header.Get("Authorization"), " ")
@@ -199,7 +199,7 @@ func (s *server) ask(ctx context.Context, path string) (answer, error) {
 func (s *server) inWords(ctx context.Context, err error) error {
 	var timeout net.Error
 	if ctx.Err() != nil || (errors.As(err, &timeout) && timeout.Timeout()) {
-		return fmt.Errorf("no answer within %v", s.Timeout)
+		return fmt.Errorf("no response within %v; check the delegate or raise its timeout", s.Timeout)
 	}
 	var request *url.Error
 	if errors.As(err, &request) {

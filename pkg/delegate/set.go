@@ -79,7 +79,7 @@ func (s *Set) Get(ctx context.Context, namespace, metric string, selector labels
 		refusals = append(refusals, fmt.Sprintf("delegate %s: %v", d.Name, err))
 	}
 	if len(refusals) == 0 {
-		refusals = []string{"no rule of a delegate fits: " + strings.Join(s.Names(), ", ")}
+		refusals = []string{"the request matches the rules of no delegate: " + strings.Join(s.Names(), ", ")}
 	}
 	return nil, "", &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: http.StatusNotFound, Reason: metav1.StatusReasonNotFound,
@@ -92,7 +92,7 @@ func (s *Set) Get(ctx context.Context, namespace, metric string, selector labels
 func (s *Set) Read(ctx context.Context, delegate, namespace, metric string, selector labels.Selector) ([]resource.Quantity, error) {
 	i := slices.IndexFunc(s.servers, func(d *server) bool { return d.Name == delegate })
 	if i < 0 {
-		return nil, fmt.Errorf("no delegate is called %q", delegate)
+		return nil, fmt.Errorf("unknown delegate %q; add it with --delegate or --delegates-file", delegate)
 	}
 	list, err := s.servers[i].values(ctx, query{namespace, metric, selector})
 	if err != nil {

@@ -135,7 +135,7 @@ func TestRefusals(t *testing.T) {
 		"too many requests": {refusing(429, metav1.StatusReasonTooManyRequests, "slowly"), 429, metav1.StatusReasonTooManyRequests, "slowly"},
 		"our credentials": {
 			refusing(401, metav1.StatusReasonUnauthorized, "Unauthorized"),
-			503, metav1.StatusReasonServiceUnavailable, "delegate prom at URL: our credentials are refused: Unauthorized",
+			503, metav1.StatusReasonServiceUnavailable, "delegate prom at URL: Dashpot's credentials were rejected (check tokenFile or certFile): Unauthorized",
 		},
 		"a page":         {saying(500, "<h1>oh\nno</h1>"), 500, "", `delegate prom at URL: 500 Internal Server Error: "<h1>oh\nno</h1>"`},
 		"an empty page":  {saying(503, ""), 503, metav1.StatusReasonServiceUnavailable, `delegate prom at URL: 503 Service Unavailable: ""`},
@@ -152,7 +152,7 @@ func TestRefusals(t *testing.T) {
 			func(w http.ResponseWriter, _ *http.Request) {
 				w.Header().Set("Content-Length", "100")
 				_, _ = w.Write([]byte("{"))
-			}, 503, metav1.StatusReasonServiceUnavailable, "delegate prom at URL: the answer breaks off: unexpected EOF",
+			}, 503, metav1.StatusReasonServiceUnavailable, "delegate prom at URL: incomplete response: unexpected EOF",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -180,7 +180,7 @@ func TestNobodyHasIt(t *testing.T) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 	_, _, err = connected(t, nil, Config{Name: "a", URL: a.URL, Match: Match{Metrics: []string{"x"}}}).Get(t.Context(), "shop", "depth", nil)
-	if want := "no rule of a delegate fits: a"; err == nil || err.Error() != want {
+	if want := "the request matches the rules of no delegate: a"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
@@ -209,7 +209,7 @@ func TestRead(t *testing.T) {
 	if err != nil || len(got) != 2 || got[0].String() != "7500m" || got[1].String() != "1e3" {
 		t.Errorf("got %v, %v", got, err)
 	}
-	if _, err := set.Read(t.Context(), "keda", "shop", "depth", nil); err == nil || err.Error() != `no delegate is called "keda"` {
+	if _, err := set.Read(t.Context(), "keda", "shop", "depth", nil); err == nil || err.Error() != `unknown delegate "keda"; add it with --delegate or --delegates-file` {
 		t.Errorf("got %v", err)
 	}
 }

@@ -113,7 +113,7 @@ func TestTwoThatNameEachOther(t *testing.T) {
 	_, err := first.metrics(t, "").NamespacedMetrics("shop").List("orders", labels.Everything())
 	want := "StabilizedMetric shop/orders: no such StabilizedMetric of that name; " +
 		"delegate second: StabilizedMetric shop/orders: no such StabilizedMetric of that name; " +
-		"another Dashpot has passed the query on to this one, which does not pass it on again"
+		"the request was forwarded by another Dashpot adapter and is not forwarded again"
 	if err == nil || err.Error() != want || calls.Load() != 2 {
 		t.Errorf("after %d requests %v\nwant 2 and %s", calls.Load(), err, want)
 	}

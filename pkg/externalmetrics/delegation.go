@@ -88,11 +88,11 @@ func newAuthority(client kubernetes.Interface) (*authority, error) {
 	}
 	frontProxy, err := bundle("front proxy", "requestheader-client-ca-file")
 	if err != nil {
-		return nil, fmt.Errorf("authority of the front proxy: %w", err)
+		return nil, fmt.Errorf("watch the front proxy CA: %w", err)
 	}
 	clients, err := bundle("clients", "client-ca-file")
 	if err != nil {
-		return nil, fmt.Errorf("authority of clients: %w", err)
+		return nil, fmt.Errorf("watch the client CA: %w", err)
 	}
 	return &authority{frontProxy, clients, headerrequest.NewRequestHeaderAuthRequestController(
 		authorityName, metav1.NamespaceSystem, client,
@@ -119,7 +119,7 @@ func (a *authority) ready(ctx context.Context) error {
 		return fmt.Errorf("read the front proxy's certificate authority: %w", err)
 	}
 	if len(a.headers.UsernameHeaders()) == 0 {
-		return fmt.Errorf("ConfigMap %s/%s has no requestheader-username-headers: the API server has no aggregation layer", metav1.NamespaceSystem, authorityName)
+		return fmt.Errorf("ConfigMap %s/%s has no requestheader-username-headers: enable the API server's aggregation layer", metav1.NamespaceSystem, authorityName)
 	}
 	return errors.New("waiting for the front proxy's certificate authority")
 }

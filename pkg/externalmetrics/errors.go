@@ -44,7 +44,7 @@ func toStatus(namespace, name string, err error) error {
 // notSelected is the answer where the name is right and the labels are not.
 func notSelected(metric scaling.Metric, selector labels.Selector) error {
 	return status(http.StatusNotFound, metav1.StatusReasonNotFound, fmt.Sprintf(
-		"StabilizedMetric %s/%s: its labels %q do not match the selector %q; an HPA needs none to find it",
+		"StabilizedMetric %s/%s: its labels %q do not match the selector %q; correct or remove the selector in the HPA",
 		metric.Ref.Namespace, metric.Ref.Name, labels.Set(metric.Labels), selector))
 }
 
@@ -53,7 +53,7 @@ func notSelected(metric scaling.Metric, selector labels.Selector) error {
 // the caller may see that.
 func reservedName(namespace, name string) error {
 	return status(http.StatusBadRequest, metav1.StatusReasonBadRequest, fmt.Sprintf(
-		"no metric can be called %q: Kubernetes takes namespaces/%s/%s for a part of the namespace; rename the StabilizedMetric", name, namespace, name))
+		"reserved metric name %q: Kubernetes treats namespaces/%s/%s as a subresource of the namespace; rename the StabilizedMetric", name, namespace, name))
 }
 
 func status(code int32, reason metav1.StatusReason, message string) error {

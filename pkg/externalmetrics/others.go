@@ -102,7 +102,7 @@ func (s shared) ListAllExternalMetrics() []provider.ExternalMetricInfo {
 type passed struct{}
 
 // errPassed ends the way of a query around servers that name each other.
-var errPassed = errors.New("another Dashpot has passed the query on to this one, which does not pass it on again")
+var errPassed = errors.New("the request was forwarded by another Dashpot adapter and is not forwarded again")
 
 // follow asks the others for their names until the context ends, and calls changed when
 // there are other ones. Discovery waits for none of it.

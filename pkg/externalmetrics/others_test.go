@@ -75,8 +75,8 @@ func TestOthersAreAskedForWhatIsNotOurs(t *testing.T) {
 		"their error":    {"broken", "", 500, "scaledObject name is not specified", "shop/broken{}", "keda"},
 		"nobody's":       {"orders", "", 404, "StabilizedMetric shop/orders: no such StabilizedMetric of that name; delegate keda: no such metric", "shop/orders{}", ""},
 		"not known yet":  {"early", "", 503, "StabilizedMetric shop/early: not observed: the list of StabilizedMetrics has not arrived", "", ""},
-		"another label":  {"jobs", "team=search", 404, `StabilizedMetric shop/jobs: its labels "team=checkout" do not match the selector "team=search"; an HPA needs none to find it`, "", ""},
-		"no metric name": {"status", "", 400, `no metric can be called "status": Kubernetes takes namespaces/shop/status for a part of the namespace; rename the StabilizedMetric`, "", ""},
+		"another label":  {"jobs", "team=search", 404, `StabilizedMetric shop/jobs: its labels "team=checkout" do not match the selector "team=search"; correct or remove the selector in the HPA`, "", ""},
+		"no metric name": {"status", "", 400, `reserved metric name "status": Kubernetes treats namespaces/shop/status as a subresource of the namespace; rename the StabilizedMetric`, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n.asked, calls = nil, nil
@@ -139,7 +139,7 @@ func TestAQueryIsPassedOnOnce(t *testing.T) {
 	const api = "/apis/external.metrics.k8s.io/v1beta1"
 	for path, want := range map[string]string{
 		"/namespaces/shop/jobs":   `"value":"7500m"`,
-		"/namespaces/shop/theirs": `no such StabilizedMetric of that name; another Dashpot has passed the query on to this one, which does not pass it on again`,
+		"/namespaces/shop/theirs": `no such StabilizedMetric of that name; the request was forwarded by another Dashpot adapter and is not forwarded again`,
 		"":                        `"resources":[{"name":"externalmetrics","singularName":"","namespaced":true,"kind":"ExternalMetricValueList","verbs":["get"]}]`,
 		"/":                       `"resources":[{"name":"externalmetrics",`,
 	} {

@@ -110,11 +110,11 @@ func TestErrors(t *testing.T) {
 		},
 		"other labels": {
 			selector: "team=search", code: 404,
-			text: `StabilizedMetric shop/jobs: its labels "team=checkout" do not match the selector "team=search"; an HPA needs none to find it`,
+			text: `StabilizedMetric shop/jobs: its labels "team=checkout" do not match the selector "team=search"; correct or remove the selector in the HPA`,
 		},
 		"a part of the namespace": {
 			metric: "status", code: 400,
-			text: `no metric can be called "status": Kubernetes takes namespaces/shop/status for a part of the namespace; rename the StabilizedMetric`,
+			text: `reserved metric name "status": Kubernetes treats namespaces/shop/status as a subresource of the namespace; rename the StabilizedMetric`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

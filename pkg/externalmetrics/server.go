@@ -88,7 +88,7 @@ type Server struct {
 func New(options Options) (*Server, error) {
 	o := options.withDefaults()
 	if o.Cluster == nil {
-		return nil, errors.New("serve external metrics: no cluster to ask who somebody is")
+		return nil, errors.New("serve external metrics: delegated authentication needs a Kubernetes client")
 	}
 	g, err := newGroup(o.Group)
 	if err != nil {
@@ -117,7 +117,7 @@ func New(options Options) (*Server, error) {
 		served, server.follow = all, func(ctx context.Context) {
 			all.follow(ctx, func() {
 				if err := g.announce(generic, all); err != nil {
-					o.Logger.ErrorContext(ctx, "discovery", "error", err)
+					o.Logger.ErrorContext(ctx, "failed to update API discovery", "error", err)
 				}
 			})
 		}
@@ -170,7 +170,7 @@ func chain(api http.Handler, c *genericserver.Config, log *slog.Logger) http.Han
 func valuesOnly(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.Header.Get("Accept"), "as=PartialObjectMetadata") {
-			http.Error(w, "only values can be served, not their metadata", http.StatusNotAcceptable)
+			http.Error(w, "external metrics do not support PartialObjectMetadata; request application/json", http.StatusNotAcceptable)
 			return
 		}
 		next.ServeHTTP(w, r)
@@ -185,7 +185,7 @@ func bounded(next http.Handler, log *slog.Logger) http.Handler {
 		defer func() {
 			if p := recover(); p != nil {
 				log.ErrorContext(ctx, "panic", "path", r.URL.Path, "panic", p)
-				responsewriters.InternalError(w, r, errors.New("the server has logged a panic"))
+				responsewriters.InternalError(w, r, errors.New("the request handler panicked; see the adapter's log"))
 			}
 		}()
 		if len(r.RequestURI) > uriLimit {

@@ -332,7 +332,7 @@ func TestTheCertificateOfFiles(t *testing.T) {
 func TestWhatNewRefuses(t *testing.T) {
 	good := Options{Policies: metricsOf(), Evaluator: always(scaling.Decision{}), Cluster: &rest.Config{Host: "http://localhost"}}
 	for text, change := range map[string]func(*Options){
-		"no cluster to ask who somebody is":                            func(o *Options) { o.Cluster = nil },
+		"delegated authentication needs a Kubernetes client":           func(o *Options) { o.Cluster = nil },
 		`API group "External Metrics": a lowercase RFC 1123 subdomain`: func(o *Options) { o.Group = "External Metrics" },
 		`serve with certificate "/none" and key ""`:                    func(o *Options) { o.Certificate = "/none" },
 		"client for http://%":                                          func(o *Options) { o.Cluster = &rest.Config{Host: "http://%"} },

@@ -22,7 +22,7 @@ func TestStreamsAreLimited(t *testing.T) {
 			clients[i] = b.watch(fmt.Sprint("worker-", i%2), policyOf("redis/jobs")) // several of one object count
 		}
 		for _, refused := range clients[3:] {
-			if err := refused.err; !errors.Is(err, scaling.ErrTooMany) || !strings.Contains(err.Error(), "the 3 that this process keeps open, see --max-streams") {
+			if err := refused.err; !errors.Is(err, scaling.ErrTooMany) || !strings.Contains(err.Error(), "the limit of 3 per Dashpot pod is reached; raise --max-streams") {
 				t.Errorf("ended with %v", err)
 			}
 		}
@@ -56,7 +56,7 @@ func TestStreamsOfANamespaceAreLimited(t *testing.T) {
 	options.MaxPerNamespace = 2
 	run(t, options, func(b *bench) {
 		first, second := b.watch("worker-1", policyOf("redis/jobs")), b.watch("worker-2", policyOf("redis/jobs"))
-		const why = "the 2 that this process keeps open of one namespace, see --max-per-namespace"
+		const why = "the limit of 2 per namespace is reached; raise --max-per-namespace"
 		if third := b.watch("worker-3", policyOf("redis/jobs")); !errors.Is(third.err, scaling.ErrTooMany) || !strings.Contains(third.err.Error(), why) {
 			t.Errorf("the third of a namespace ended with %v", third.err)
 		}

@@ -1,10 +1,8 @@
-// Package watch wakes workloads: it watches the open push streams of policies that
-// are inactive, and tells a stream when its policy becomes active.
+// Package watch implements push activation. It polls the sources of inactive triggers that
+// have an open stream from KEDA, and notifies the stream when a trigger becomes active.
 //
-// All streams share one scheduler. A stream costs its gRPC handler's goroutine,
-// which sleeps on a channel, and an entry in a heap; no timer and no goroutine of
-// its own. What is due is read in batches per server, so that a server that hangs
-// delays nobody but itself.
+// All streams share one scheduler, so a stream costs only its gRPC handler's goroutine and
+// a heap entry. Reads are batched per server: an unresponsive server delays no other.
 package watch
 
 import (
@@ -145,7 +143,7 @@ func (w *Watcher) Watch(ctx context.Context, ref scaling.Ref, policy *scaling.Po
 			return nil
 		case <-s.announce:
 			if err := send(); err != nil {
-				return fmt.Errorf("announce activity of %s/%s: %w", ref.Namespace, ref.Name, err)
+				return fmt.Errorf("push activation of %s/%s: %w", ref.Namespace, ref.Name, err)
 			}
 		}
 	}
@@ -183,9 +181,9 @@ func (w *Watcher) admit(ref scaling.Ref, places int) error {
 	most, share := w.options.MaxStreams, w.options.MaxPerNamespace
 	switch {
 	case w.streams+places > most:
-		return fmt.Errorf("%w streams: that of %s/%s is beyond the %d that this process keeps open, see --max-streams", scaling.ErrTooMany, ref.Namespace, ref.Name, most)
+		return fmt.Errorf("%w streams: rejected %s/%s: the limit of %d per Dashpot pod is reached; raise --max-streams", scaling.ErrTooMany, ref.Namespace, ref.Name, most)
 	case share > 0 && w.namespaces[ref.Namespace]+places > share:
-		return fmt.Errorf("%w streams: that of %s/%s is beyond the %d that this process keeps open of one namespace, see --max-per-namespace", scaling.ErrTooMany, ref.Namespace, ref.Name, share)
+		return fmt.Errorf("%w streams: rejected %s/%s: the limit of %d per namespace is reached; raise --max-per-namespace", scaling.ErrTooMany, ref.Namespace, ref.Name, share)
 	}
 	return nil
 }

@@ -1,5 +1,5 @@
-// Package memstore keeps records in this process: for one replica, for tests and
-// for trying Dashpot out. A restart loses them.
+// Package memstore keeps scaling state in memory, for tests and installations with a
+// single Dashpot pod. The state is lost on restart.
 package memstore
 
 import (

@@ -101,7 +101,7 @@ func TestNonsenseIsNoAnswer(t *testing.T) {
 		nil, "OK", []any{}, []any{"record", "version"}, []any{"record", "version", now, now}, []any{"record", "version", "now"},
 		[]any{"record", "version", []any{"7"}}, []any{"record", "version", []any{"7", "x"}}, []any{"record", "version", []any{"7", "0x8"}}, []any{"record", "version", []any{"7", "8", "9"}},
 	} {
-		if loaded, err := parseLoaded(reply, &versioned{}); err == nil || !strings.Contains(err.Error(), "redis answered") || loaded != nil {
+		if loaded, err := parseLoaded(reply, &versioned{}); err == nil || !strings.Contains(err.Error(), "unexpected Redis response") || loaded != nil {
 			t.Errorf("%v is taken for %+v, %v", reply, loaded, err)
 		}
 	}
@@ -278,7 +278,7 @@ func TestTheEdgesOfAURL(t *testing.T) {
 
 func TestAPokeThatIsNotSentIsAnError(t *testing.T) {
 	err := open(t, "redis://127.0.0.1:1", patient).Publish(t.Context(), "shop", "worker")
-	if err == nil || !strings.HasPrefix(err.Error(), "poke shop/worker: ") {
+	if err == nil || !strings.HasPrefix(err.Error(), "publish activation request for shop/worker: ") {
 		t.Errorf("got %v", err)
 	}
 }

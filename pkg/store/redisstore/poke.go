@@ -31,13 +31,13 @@ const (
 func (s *Store) Publish(ctx context.Context, namespace, name string) error {
 	payload := namespace + "/" + name
 	if _, _, ok := parsePoke(payload); !ok {
-		return fmt.Errorf("poke %q: it must be NAMESPACE/NAME, each of a to z, 0 to 9, dots and dashes", payload)
+		return fmt.Errorf("activation request %q: expected NAMESPACE/NAME, using a-z, 0-9, dots and dashes", payload)
 	}
 	err := within(ctx, pokeTimeout, func(ctx context.Context) error {
 		return s.client.Publish(ctx, pokeChannel, payload).Err()
 	})
 	if err != nil {
-		return fmt.Errorf("poke %s: %w", payload, err)
+		return fmt.Errorf("publish activation request for %s: %w", payload, err)
 	}
 	return nil
 }

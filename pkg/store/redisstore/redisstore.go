@@ -1,21 +1,16 @@
-// Package redisstore keeps records in Redis, shared by all replicas: a single
-// server, Sentinel or Cluster. It also carries pokes between replicas.
+// Package redisstore shares scaling state and activation requests between Dashpot pods
+// through Redis: a single server, Sentinel or Cluster.
 //
-// A record is one Redis hash with the fields record (scaling.MarshalRecord) and
-// version. Load and Swap are one script call each, so one round trip; the scripts
-// compare and store, they do not compute. A record whose version the process has seen is
-// not sent again.
+// The state of a key is one hash with the fields record (scaling.MarshalRecord) and
+// version. Load and Swap each take one round trip. Redis does not resend a version that
+// this process has cached.
 //
-// # Lost answers
+// # Lost responses
 //
-// When the connection breaks, or the deadline passes, after a Swap has been sent,
-// nobody can tell whether Redis applied it. A retry would find the version changed,
-// by the first attempt itself or by somebody else, and answer "refused" for a swap
-// that took place. So nothing here, go-redis included, sends a Swap twice: a lost
-// answer is an error, and the error means "perhaps". The caller loads again and
-// unites what it finds with what it has, which is the same either way. A Swap that
-// lies in the socket of a hung server may still be applied when the server goes on;
-// compare-and-swap then refuses it if anybody was faster.
+// If the response to a Swap is lost, Redis may or may not have applied it. A retry would
+// report a conflict with its own first attempt, so Swap is never retried. It returns an
+// error, and the caller loads again and merges. A stalled server can apply the write
+// later, but only if the version is still unchanged.
 package redisstore
 
 import (
@@ -53,7 +48,7 @@ type Store struct {
 
 // errSlow is the cause of an operation's end when its own deadline passed, and not
 // the caller's.
-var errSlow = errors.New("no answer from Redis in time")
+var errSlow = errors.New("timed out waiting for Redis")
 
 // Open returns a store in the Redis that a URL names:
 //
@@ -72,7 +67,7 @@ var errSlow = errors.New("no answer from Redis in time")
 // the password, or bad options; [Store.Ready] tells whether Redis answers.
 func Open(url string, o Options) (*Store, error) {
 	if o.Instance == "" {
-		return nil, errors.New("instance is empty; it must be a text that no other user of this Redis has")
+		return nil, errors.New("instance is empty; set a name that is unique among the installations sharing this Redis")
 	}
 	if o.Timeout == 0 {
 		o.Timeout = defaultTimeout
@@ -132,7 +127,7 @@ func (s *Store) Load(ctx context.Context, key scaling.Key) (*scaling.Loaded, err
 }
 
 // Swap implements scaling.Store. An error does not say whether the record was
-// swapped: see Lost answers. A ttl below 1 ms is an error.
+// swapped: see Lost responses. A ttl below 1 ms is an error.
 func (s *Store) Swap(ctx context.Context, key scaling.Key, version scaling.Version, next scaling.Record, ttl time.Duration) (bool, error) {
 	if ttl < time.Millisecond {
 		return false, fmt.Errorf("swap %s: ttl is %s; it must be at least 1ms", key, ttl)

@@ -70,7 +70,7 @@ func call(ctx context.Context, client redis.UniversalClient, command, script, ke
 func parseLoaded(reply any, known *versioned) (*scaling.Loaded, error) {
 	fields, ok := reply.([]any)
 	if !ok || len(fields) != 3 {
-		return nil, fmt.Errorf("redis answered %v, not record, version and time", reply)
+		return nil, fmt.Errorf("unexpected Redis response %v; expected state, version and time", reply)
 	}
 	now, err := parseTime(fields[2])
 	if err != nil {
@@ -96,13 +96,13 @@ func parseLoaded(reply any, known *versioned) (*scaling.Loaded, error) {
 func parseTime(reply any) (time.Time, error) {
 	parts, ok := reply.([]any)
 	if !ok || len(parts) != 2 {
-		return time.Time{}, fmt.Errorf("redis answered %v to TIME, not seconds and microseconds", reply)
+		return time.Time{}, fmt.Errorf("unexpected Redis response %v to TIME; expected seconds and microseconds", reply)
 	}
 	var numbers [2]int64
 	for i, part := range parts {
 		n, err := strconv.ParseInt(fmt.Sprint(part), 10, 64)
 		if err != nil {
-			return time.Time{}, fmt.Errorf("redis answered %v to TIME, not seconds and microseconds", reply)
+			return time.Time{}, fmt.Errorf("unexpected Redis response %v to TIME; expected seconds and microseconds", reply)
 		}
 		numbers[i] = n
 	}

@@ -206,7 +206,7 @@ func TestAPokeIsGivenUpAfterASecond(t *testing.T) {
 		c := &channel{t: t, born: time.Now(), deaf: true}
 		store := c.store()
 		err := store.Publish(t.Context(), "shop", "worker")
-		if took := time.Since(c.born); took != time.Second || !errors.Is(err, errSlow) || !strings.HasPrefix(err.Error(), "poke shop/worker: no answer from Redis in time (1s): ") {
+		if took := time.Since(c.born); took != time.Second || !errors.Is(err, errSlow) || !strings.HasPrefix(err.Error(), "publish activation request for shop/worker: timed out waiting for Redis (1s): ") {
 			t.Errorf("after %v: %v", took, err)
 		}
 		if err := store.Close(); err != nil {

@@ -27,21 +27,21 @@ type target struct {
 
 // forbidden are parameters that go-redis knows and a store must not have, and why.
 var forbidden = map[string]string{
-	"max_retries":                "a record must not be swapped twice",
-	"max_redirects":              "a record must not be swapped twice",
-	"context_timeout_enabled":    "deadlines always hold",
-	"dialer_retries":             "deadlines always hold",
-	"read_only":                  "a replica's records are old",
-	"replica_only":               "a replica's records are old",
-	"use_disconnected_replicas":  "a replica's records are old",
-	"route_by_latency":           "a replica's records are old",
-	"route_by_latency_tolerance": "a replica's records are old",
-	"route_randomly":             "a replica's records are old",
-	"addr":                       "hosts are listed before the path, with commas",
-	"master_name":                "it is called master",
-	"username":                   "it goes before the hosts, as USER:PASSWORD@",
-	"password":                   "it goes before the hosts, as USER:PASSWORD@",
-	"db":                         "it is the path, as /0",
+	"max_retries":                "a retry could apply a write twice",
+	"max_redirects":              "a retry could apply a write twice",
+	"context_timeout_enabled":    "Dashpot enforces its own timeouts",
+	"dialer_retries":             "Dashpot enforces its own timeouts",
+	"read_only":                  "a Redis replica can return stale state",
+	"replica_only":               "a Redis replica can return stale state",
+	"use_disconnected_replicas":  "a Redis replica can return stale state",
+	"route_by_latency":           "a Redis replica can return stale state",
+	"route_by_latency_tolerance": "a Redis replica can return stale state",
+	"route_randomly":             "a Redis replica can return stale state",
+	"addr":                       "list the hosts before the path, separated by commas",
+	"master_name":                "use the parameter master",
+	"username":                   "put USER:PASSWORD@ before the hosts",
+	"password":                   "put USER:PASSWORD@ before the hosts",
+	"db":                         "put the database in the path, such as /0",
 }
 
 // parseURL reads the forms that Open describes. An error names the part that is wrong,
@@ -191,7 +191,7 @@ func (p urlParts) toSingle() (target, error) {
 func (p urlParts) toSentinel() (target, error) {
 	master := p.take("master")
 	if master == "" {
-		return target{}, errors.New("parameter master is missing: the name by which the sentinels know the primary")
+		return target{}, errors.New("parameter master is missing: set it to the master name configured in Sentinel")
 	}
 	data := p.user
 	p.user = url.UserPassword(p.take("sentinel_username"), p.take("sentinel_password"))

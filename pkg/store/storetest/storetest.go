@@ -1,4 +1,4 @@
-// Package storetest holds the rules that every scaling.Store obeys, as tests.
+// Package storetest is the conformance suite for implementations of scaling.Store.
 package storetest
 
 import (
