@@ -96,15 +96,14 @@ func TestBrokenReviews(t *testing.T) {
 	s := serve(t, Options{})
 	s.cluster.set(func() { s.cluster.broken = true })
 	aggregator := client(s.cluster.frontProxy.sign(t, "aggregator"))
-	began := time.Now()
 	if got := s.request(t, client(), jobsPath, "Authorization", "Bearer alice-token"); got.status != http.StatusUnauthorized {
 		t.Errorf("by token: %+v", got)
 	}
 	if got := s.request(t, aggregator, jobsPath, "X-Remote-User", "alice"); got.status != http.StatusInternalServerError || got.header.Get("Retry-After") != "" {
 		t.Errorf("by proxy: %+v", got)
 	}
-	if took := time.Since(began); took > requestLimit {
-		t.Errorf("took %v", took)
+	if reviews := s.cluster.asked(); len(reviews) != 2 {
+		t.Errorf("reviews %q; want one per request, without retries", reviews)
 	}
 }
 

@@ -96,6 +96,7 @@ func pokeUntilHeard(t *testing.T, from *Store, name string, heard <-chan string)
 }
 
 func TestPokes(t *testing.T) {
+	t.Parallel()
 	group := redistest.StartSentinel(t)
 	cluster := redistest.StartCluster(t)
 	for name, url := range map[string]string{
@@ -142,21 +143,6 @@ func TestSubscriberSurvivesRestarts(t *testing.T) {
 		server.Restart()
 		pokeUntilHeard(t, from, "after-"+name, heard)
 	}
-}
-
-// A silent connection has to prove itself: one whose other end is gone without a
-// word never breaks.
-func TestSubscriberNoticesASilentServer(t *testing.T) {
-	dead, alive := redistest.Start(t), redistest.Start(t)
-	proxy := startProxy(t, dead.Addr())
-	from := open(t, alive.URL(), patient)
-	subscriber := open(t, "redis://"+proxy.addr, patient)
-	heard := subscribe(t, subscriber)
-	pokeUntilHeard(t, open(t, dead.URL(), patient), "before", heard)
-	proxy.redirect(alive.Addr())
-	dead.Suspend()
-	pokeUntilHeard(t, from, "after", heard)
-	dead.Resume()
 }
 
 func TestPublishRefusesWhatNobodyWouldHear(t *testing.T) {

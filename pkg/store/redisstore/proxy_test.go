@@ -56,23 +56,10 @@ func (p *proxy) loseAnswers(nth int) {
 	p.lose = nth
 }
 
-// redirect sends connections that are yet to come to another server.
-func (p *proxy) redirect(upstream string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.upstream = upstream
-}
-
-func (p *proxy) target() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.upstream
-}
-
 // serve copies both ways. A round trip is a change of direction, from the server's
 // talking to the client's.
 func (p *proxy) serve(client net.Conn) {
-	server, err := net.Dial("tcp", p.target())
+	server, err := net.Dial("tcp", p.upstream)
 	if err != nil {
 		_ = client.Close()
 		return

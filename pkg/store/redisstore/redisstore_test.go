@@ -25,6 +25,7 @@ var jobs = scaling.Key{
 }
 
 func TestConformance(t *testing.T) {
+	t.Parallel()
 	t.Run("single", func(t *testing.T) {
 		t.Parallel()
 		conformance(t, redistest.Start(t).URL())

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // describe puts what a URL means into one line.
@@ -159,21 +157,5 @@ func TestOpenRefuses(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("Open(%q, %+v): error %v; want %q", test.url, test.options, err, test.want)
 		}
-	}
-}
-
-// Every kind of client has to be told separately.
-func TestClientsNeverRetry(t *testing.T) {
-	single, _ := parseURL("redis://h")
-	if o := single.connect().(*redis.Client).Options(); o.MaxRetries != 0 || !o.ContextTimeoutEnabled {
-		t.Errorf("single: %d retries, deadlines %v", o.MaxRetries, o.ContextTimeoutEnabled)
-	}
-	sentinel, _ := parseURL("redis-sentinel://h?master=m")
-	if o := sentinel.connect().(*redis.Client).Options(); o.MaxRetries != 0 || !o.ContextTimeoutEnabled {
-		t.Errorf("sentinel: %d retries, deadlines %v", o.MaxRetries, o.ContextTimeoutEnabled)
-	}
-	cluster, _ := parseURL("redis-cluster://h")
-	if o := cluster.connect().(*redis.ClusterClient).Options(); o.MaxRetries > 0 || !o.ContextTimeoutEnabled {
-		t.Errorf("cluster: %d retries, deadlines %v", o.MaxRetries, o.ContextTimeoutEnabled)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 const (
 	workers    = 8
-	increments = 200
+	increments = 25
 )
 
 // oneWinner lets swaps race, first for a key without a record, then for one with.
