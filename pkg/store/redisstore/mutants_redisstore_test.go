@@ -37,7 +37,7 @@ func TestTheShortestTimes(t *testing.T) {
 		}
 	}
 	for timeout, want := range map[time.Duration]bool{-1: false, time.Millisecond - 1: false, time.Millisecond: true, 0: true} {
-		opened, err := Open("redis://127.0.0.1:1", Options{Instance: "prod", Timeout: timeout})
+		opened, err := Open("redis://"+server.Addr(), Options{Instance: "prod", Timeout: timeout})
 		if (err == nil) != want {
 			t.Errorf("a timeout of %v: %v", timeout, err)
 		}
@@ -45,7 +45,7 @@ func TestTheShortestTimes(t *testing.T) {
 			t.Errorf("the timeout is %v, want 50ms", opened.timeout)
 		}
 	}
-	if _, err := Open("redis://127.0.0.1:1", Options{}); err == nil {
+	if _, err := Open("redis://"+server.Addr(), Options{}); err == nil {
 		t.Error("a store without an instance was opened")
 	}
 }
@@ -156,7 +156,8 @@ func checkQuiet(t *testing.T, url string, c *maintnotifications.Config) {
 // Every kind of client has a breaker: the sixth command to a server that is not there is
 // not sent.
 func TestEveryClientHasABreaker(t *testing.T) {
-	for _, url := range []string{"redis://127.0.0.1:1", "redis-sentinel://127.0.0.1:1?master=m", "redis-cluster://127.0.0.1:1"} {
+	addr := stoppedServer(t)
+	for _, url := range []string{"redis://" + addr, "redis-sentinel://" + addr + "?master=m", "redis-cluster://" + addr} {
 		store, text := open(t, url, patient), ""
 		for range 20 {
 			_, err := store.Load(t.Context(), jobs)
@@ -277,7 +278,7 @@ func TestTheEdgesOfAURL(t *testing.T) {
 }
 
 func TestAPokeThatIsNotSentIsAnError(t *testing.T) {
-	err := open(t, "redis://127.0.0.1:1", patient).Publish(t.Context(), "shop", "worker")
+	err := open(t, "redis://"+stoppedServer(t), patient).Publish(t.Context(), "shop", "worker")
 	if err == nil || !strings.HasPrefix(err.Error(), "publish activation request for shop/worker: ") {
 		t.Errorf("got %v", err)
 	}

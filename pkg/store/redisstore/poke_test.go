@@ -146,7 +146,7 @@ func TestSubscriberSurvivesRestarts(t *testing.T) {
 }
 
 func TestPublishRefusesWhatNobodyWouldHear(t *testing.T) {
-	store := open(t, "redis://127.0.0.1:1", defaultTimeout)
+	store := open(t, "redis://"+stoppedServer(t), defaultTimeout)
 	for _, object := range [][2]string{{"", "worker"}, {"shop", ""}, {"shop", "a/b"}, {"shop", "a b"}} {
 		err := store.Publish(t.Context(), object[0], object[1])
 		if err == nil || !strings.Contains(err.Error(), "NAMESPACE/NAME") {

@@ -139,3 +139,11 @@ func rewire(t *testing.T, client redis.UniversalClient, addr, proxied string) re
 	}
 	return target{cluster: &options}.connect()
 }
+
+// stoppedServer returns an address that refuses connections.
+func stoppedServer(t *testing.T) string {
+	t.Helper()
+	server := redistest.Start(t)
+	server.Kill()
+	return server.Addr()
+}
