@@ -139,7 +139,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a page":         {saying(500, "<h1>oh\nno</h1>"), 500, "", `delegate prom at URL: 500 Internal Server Error: "<h1>oh\nno</h1>"`},
 		"an empty page":  {saying(503, ""), 503, metav1.StatusReasonServiceUnavailable, `delegate prom at URL: 503 Service Unavailable: ""`},
-		"a redirect":     {http.RedirectHandler("https://evil", http.StatusFound).ServeHTTP, 502, "", `delegate prom at URL: 302 Found: "<a href=\"https://evil\">Found</a>."`},
+		"a redirect":     {http.RedirectHandler("/elsewhere", http.StatusFound).ServeHTTP, 502, "", `delegate prom at URL: 302 Found: "<a href=\"/elsewhere\">Found</a>."`},
 		"garbage":        {saying(200, "7"), 502, "", `delegate prom at URL: not a list of metric values: "7"`},
 		"something else": {saying(200, `{"kind":"APIResourceList"}`), 502, "", `delegate prom at URL: not a list of metric values: "{\"kind\":\"APIResourceList\"}"`},
 		"a bad quantity": {saying(200, strings.Replace(list, "7500m", "lots", 1)), 502, "", "not a list of metric values"},
