@@ -28,7 +28,7 @@ func (d Dialer) DialContext(ctx context.Context, network, address string) (net.C
 	dialer := net.Dialer{Timeout: d.Timeout, Control: func(_, remote string, _ syscall.RawConn) error {
 		at, err := netip.ParseAddrPort(remote)
 		if err != nil { // a socket in the file system, for one
-			return denied("all but TCP is denied to triggers")
+			return denied("triggers may only connect over TCP")
 		}
 		return d.Rules.Check(host, at.Addr())
 	}}

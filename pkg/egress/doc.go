@@ -1,10 +1,8 @@
-// Package egress says which addresses Dashpot dials for whoever writes a trigger.
+// Package egress restricts the addresses that triggers may connect to.
 //
-// A trigger's author chooses where Dashpot connects to, and gets an answer by what the
-// decision says. So what only Dashpot's pod can reach is denied: its own loopback, and the
-// link-local addresses where clouds hand out credentials.
+// A trigger's author chooses the address and sees the result. Addresses that only Dashpot's
+// pod can reach, such as loopback and cloud metadata services, are denied by default.
 //
-// The rules are pure. A dialer asks them about the very address that is connected to, after
-// the name was looked up: what DNS answers to another look-up does not matter, nor who has
-// named the address: the trigger, a redirect, a sentinel or a node of a cluster.
+// Dialer checks each resolved IP address just before it connects. This covers DNS rebinding,
+// redirects, and addresses announced by Redis sentinels and cluster nodes.
 package egress

@@ -39,7 +39,7 @@ var builtIn = []struct {
 	{netip.MustParsePrefix("::/128"), "this host"},
 	{netip.MustParsePrefix("127.0.0.0/8"), "loopback"},
 	{netip.MustParsePrefix("::1/128"), "loopback"},
-	{netip.MustParsePrefix("169.254.0.0/16"), "link-local, with clouds' metadata"},
+	{netip.MustParsePrefix("169.254.0.0/16"), "link-local, including cloud metadata"},
 	{netip.MustParsePrefix("fe80::/10"), "link-local"},
 	{netip.MustParsePrefix("224.0.0.0/4"), "multicast"},
 	{netip.MustParsePrefix("ff00::/8"), "multicast"},
@@ -161,7 +161,7 @@ func (r *Rules) checkUnknown(host string) error {
 			return nil
 		}
 	}
-	return denied("all that is not allowed is denied to triggers by --deny-address, and the name cannot be looked up")
+	return denied("cannot resolve the host, and --deny-address denies unlisted hosts; add it to --allow-address")
 }
 
 // checkForm is about one form of an address that no flag allows.
@@ -171,7 +171,7 @@ func (r *Rules) checkForm(addr netip.Addr) error {
 	}
 	for _, b := range builtIn {
 		if b.network.Contains(addr) {
-			return denied("addresses in %s (%s) are denied to triggers; an operator can allow some by --allow-address", b.network, b.what)
+			return denied("addresses in %s (%s) are denied to triggers; use --allow-address to allow one", b.network, b.what)
 		}
 	}
 	return nil

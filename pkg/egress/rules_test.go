@@ -15,7 +15,7 @@ func TestCheck(t *testing.T) {
 	const (
 		thisHost = "0.0.0.0/8 (this host)"
 		loopback = "127.0.0.0/8 (loopback)"
-		cloud    = "169.254.0.0/16 (link-local, with clouds' metadata)"
+		cloud    = "169.254.0.0/16 (link-local, including cloud metadata)"
 	)
 	for _, tt := range []struct {
 		allow, deny string

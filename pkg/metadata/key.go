@@ -89,7 +89,7 @@ func (k Key) Legal() string {
 	case len(k.Choices) > 0:
 		return "one of " + strings.Join(k.Choices, ", ")
 	}
-	return "a text that is not empty"
+	return "a non-empty string"
 }
 
 func fieldNames(fields []Key) string {

@@ -173,7 +173,7 @@ func TestLegal(t *testing.T) {
 		key  Key
 		want string
 	}{
-		{Key{}, "a text that is not empty"},
+		{Key{}, "a non-empty string"},
 		{Key{Kind: Mapping, Fields: []Key{countKey, pauseKey}}, "a YAML mapping of replicas, pause"},
 		{Key{Kind: List, Fields: []Key{countKey, pauseKey}}, "a YAML list of at least one mapping of replicas, pause"},
 	}

@@ -1,6 +1,7 @@
-// Package source reads numbers from the outside world: one file per trigger type,
-// and a Table of them.
+// Package source reads metric values for triggers. A Table parses trigger metadata into
+// queries and runs them.
 //
-// A trigger type takes the same metadata as KEDA's own scaler of that type. Each is
-// described by metadata.Keys, from which parsing and documentation both are made.
+// Each trigger type accepts the metadata of the KEDA scaler with the same name and is
+// implemented by a package under internal. Its metadata.Keys drive both parsing and the
+// reference documentation.
 package source
