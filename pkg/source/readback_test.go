@@ -6,9 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/dashpot-project/dashpot/pkg/egress"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/sourcetest"
 )
 
@@ -127,6 +125,7 @@ func TestRedisRepliesAreNotQuoted(t *testing.T) {
 		"-WRONGTYPE key is a set, planted": ": WRONGTYPE key is a set: ",
 	} {
 		t.Run(reply, func(t *testing.T) {
+			t.Parallel()
 			address := sourcetest.Listen(t, func(conn net.Conn) {
 				for buffer := make([]byte, 4096); ; {
 					_, _ = fmt.Fprintf(conn, "%s\r\n", reply)
@@ -135,8 +134,7 @@ func TestRedisRepliesAreNotQuoted(t *testing.T) {
 					}
 				}
 			})
-			table := New(Options{Addresses: egress.Everywhere(), Timeout: 5 * time.Second})
-			t.Cleanup(table.Close)
+			table := newTable(t)
 			wantOnlyOurs(t, table, "redis", values{"address": address, "listName": "jobs"}, says)
 			if strings.HasPrefix(reply, "-ERR planted") || says == noRedis { // the first questions of these are go-redis' own
 				wantOnlyOurs(t, table, "redis-cluster", values{"address": address, "listName": "jobs"}, ": ")

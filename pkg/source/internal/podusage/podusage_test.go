@@ -201,7 +201,7 @@ func TestResourceWithoutWorkload(t *testing.T) {
 	q := sourcetest.Query(t, table, "cpu", values{"value": "60", "metricType": "Utilization"})
 	for name, q := range map[string]scaling.Query{"not bound": q, "of a ScaledJob": scaling.In(q, scaling.Scope{Namespace: "shop"})} {
 		outcome := table.Read(t.Context(), []scaling.Query{q})[0]
-		if outcome.Err == nil || !strings.Contains(outcome.Err.Error(), "there is no scale target") {
+		if outcome.Err == nil || !strings.Contains(outcome.Err.Error(), "needs a scale target") {
 			t.Errorf("%s: got %+v", name, outcome)
 		}
 	}

@@ -65,7 +65,7 @@ func TestRefusals(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			table, address := newTable(t), sourcetest.Serve(t, tt.answer)
+			table, address := newTable(t), sourcetest.Serve(t, tt.response)
 			q := promAt(t, table, strings.Replace(address, "//", "//me:hunter2@", 1), "sum(jobs)", nil)
 			want := "prometheus sum(jobs) at " + address + ": " + tt.err
 			if got := sourcetest.Read(t, table, q); got.Err == nil || got.Err.Error() != want {
@@ -227,7 +227,7 @@ func TestErrorMessagesAreStable(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			table := tableWithTimeout(t, sourcetest.TimeoutFor(tt.name))
 			count.Store(1)
-			sourcetest.WantStableError(t, table, promAt(t, table, sourcetest.Serve(t, tt.answer), "up", nil), tt.says)
+			sourcetest.WantStableError(t, table, promAt(t, table, sourcetest.Serve(t, tt.response), "up", nil), tt.says)
 		})
 	}
 	for name, address := range map[string]string{"refused": "http://" + sourcetest.ClosedPort(t), "no TLS": "https://" + strings.TrimPrefix(sourcetest.Serve(t, sourcetest.Respond(200, "")), "http://")} {

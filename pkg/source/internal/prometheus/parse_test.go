@@ -204,8 +204,8 @@ func TestHTTPKeys(t *testing.T) {
 			if got := strings.Join(findings, "; "); got != tt.finding {
 				t.Errorf("found\n%s\nwant\n%s", got, tt.finding)
 			}
-			if got := trigger.Query.(promQuery).request.Server.Value().Headers; got != tt.Headers && tt.Headers != "*" {
-				t.Errorf("headers\n%s\nwant\n%s", got, tt.Headers)
+			if got := trigger.Query.(promQuery).request.Server.Value().Headers; got != tt.headers && tt.headers != "*" {
+				t.Errorf("headers\n%s\nwant\n%s", got, tt.headers)
 			}
 		})
 	}

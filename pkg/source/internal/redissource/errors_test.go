@@ -11,6 +11,7 @@ import (
 
 // Also before, while and after the breaker opens.
 func TestErrorMessagesAreStable(t *testing.T) {
+	t.Parallel()
 	server := redistest.Start(t)
 	do(t, admin(t, server.Addr()), "SET text x")
 	do(t, admin(t, server.Addr()), "ACL SETUSER limited on >hunter2 ~* +ping")

@@ -30,6 +30,7 @@ import (
 )
 
 func TestHangingServerDoesNotBlockOthers(t *testing.T) {
+	t.Parallel()
 	hanging, healthy, table := redistest.Start(t), redistest.Start(t), tableWithTimeout(t, time.Hour)
 	slow := list(t, table, hanging.Addr(), "jobs")
 	hanging.Suspend()
@@ -51,6 +52,7 @@ func TestHangingServerDoesNotBlockOthers(t *testing.T) {
 }
 
 func TestOpenBreakerSkipsTheServer(t *testing.T) {
+	t.Parallel()
 	q := list(t, newTable(t), sourcetest.ClosedPort(t), "jobs").(query)
 	synctest.Test(t, func(t *testing.T) {
 		conn := redis.NewClient(&redis.Options{MaxRetries: -1, DialerRetries: 1, Dialer: func(context.Context, string, string) (net.Conn, error) {
@@ -74,6 +76,7 @@ func TestOpenBreakerSkipsTheServer(t *testing.T) {
 }
 
 func TestRestartedServer(t *testing.T) {
+	t.Parallel()
 	server, table := redistest.Start(t), newTable(t)
 	q := list(t, table, server.Addr(), "jobs")
 	sourcetest.WantValue(t, table, q, 0)
@@ -87,6 +90,7 @@ func TestRestartedServer(t *testing.T) {
 }
 
 func TestClusterAndSentinel(t *testing.T) {
+	t.Parallel()
 	t.Run("cluster", func(t *testing.T) {
 		t.Parallel()
 		nodes, table := redistest.StartCluster(t), newTable(t)
@@ -182,6 +186,7 @@ func secured(t *testing.T, args ...string) string {
 }
 
 func TestTLS(t *testing.T) {
+	t.Parallel()
 	cert, key := certificate(t)
 	address, table := secured(t, "--tls-cert-file", cert, "--tls-key-file", key, "--tls-auth-clients", "no"), newTable(t)
 	with := func(changes values) scaling.Query {
@@ -207,6 +212,7 @@ func TestTLS(t *testing.T) {
 // A Redis with TLS wants to see a certificate unless it is told not to, and its own is of an
 // authority that no system knows.
 func TestMutualTLS(t *testing.T) {
+	t.Parallel()
 	cert, key := certificate(t)
 	address, table := secured(t, "--tls-cert-file", cert, "--tls-key-file", key, "--tls-ca-cert-file", cert), newTable(t)
 	certificate, err := os.ReadFile(cert)

@@ -27,6 +27,7 @@ func streamQueries(tb testing.TB, table *driver.Registry, addr string) (length, 
 // TestStreams lists what each of the three numbers is, and where Redis' own lag, up
 // to some release at least, is nil or wrong.
 func TestStreams(t *testing.T) {
+	t.Parallel()
 	server, table := redistest.Start(t), newTable(t)
 	client := admin(t, server.Addr())
 	length, pending, lag := streamQueries(t, table, server.Addr())
@@ -100,6 +101,7 @@ func fill(tb testing.TB, client *redis.Client, from, to int) {
 // Up to 100 exactly, above as Redis reports, and where it reports
 // nothing up to 10,000 exactly; never more than the stream holds.
 func TestLongLag(t *testing.T) {
+	t.Parallel()
 	server, table := redistest.Start(t), newTable(t)
 	client := admin(t, server.Addr())
 	_, _, lag := streamQueries(t, table, server.Addr())
@@ -134,6 +136,7 @@ func TestLongLag(t *testing.T) {
 // TestLagAgainstCounting compares the lag with a plain count of the entries after the
 // last delivered one, through random lives of a stream.
 func TestLagAgainstCounting(t *testing.T) {
+	t.Parallel()
 	server, table := redistest.Start(t), newTable(t)
 	client := admin(t, server.Addr())
 	_, _, lag := streamQueries(t, table, server.Addr())

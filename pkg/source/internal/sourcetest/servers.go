@@ -62,9 +62,11 @@ func Listen(t *testing.T, end func(net.Conn)) string {
 			if err != nil {
 				return
 			}
-			_, _ = conn.Read(make([]byte, 4096))
-			end(conn)
-			_ = conn.Close()
+			go func() {
+				_, _ = conn.Read(make([]byte, 4096))
+				end(conn)
+				_ = conn.Close()
+			}()
 		}
 	}()
 	return listener.Addr().String()
