@@ -44,7 +44,7 @@ func TestCommonQueries(t *testing.T) {
 		{"c: before the server's time", "sum(rate(a[2m] offset 2m))", 6, 0, "no series" + byIgnoring, "", "no data: no series"},
 		{"d: syntax", `sum(rate(x{queue="queue1"[1m]}))`, 6, 0, "", `400 Bad Request: bad_data: 1:26: parse error, unexpected character`, `400 Bad Request: bad_data: `},
 		{"no such metric", "nothing", 6, 0, "no series" + byIgnoring, "", "no data: no series"},
-		{"several series", "x_bucket", 6, 0, "", "the query returned several series", "several series"},
+		{"several series", "x_bucket", 6, 0, "", "the query returned several series", "the query returned several series"},
 		{"scalar", "scalar(a)", 6, 0, "", "the result is a scalar; write vector(…)", "the result is a scalar"},
 		{"string", `"a"`, 6, 0, "", "the result is a string, not a vector", "the result is a string"},
 		{"matrix", "a[1m]", 6, 0, "", "the result is a matrix; remove the trailing range", "the result is a matrix"},
