@@ -1,21 +1,13 @@
-// Package binaries builds the control plane of the end-to-end tests from Go
-// modules: no container engine and no download of programs. The first run on
-// a machine compiles for a quarter of an hour on two cores; the programs are
-// then kept in the user's cache directory.
+// Package binaries builds the control plane of the end-to-end tests from Go modules, without
+// a container engine. The first run on a machine compiles for about half an hour on two
+// cores. The programs are then kept in the user's cache directory.
 package binaries
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
-	"strings"
-	"time"
-
-	"github.com/dashpot-project/dashpot/internal/redistest/cache"
 )
 
 // Set is where the programs are, with the manifests that belong to the same
@@ -38,153 +30,92 @@ type Set struct {
 // Logf tells of progress; t.Logf and log.Printf are such functions.
 type Logf func(format string, args ...any)
 
-// Modules, below test/e2e/build, that pin what is built.
-const (
-	kubernetesModule = "kubernetes"
-	kedaModule       = "keda"
-	prometheusModule = "prometheusadapter"
-)
+// variantVariable selects another control plane than the default one.
+const variantVariable = "E2E_CONTROL_PLANE"
 
-// program is one main package to build.
-type program struct {
-	name   string
-	module string
-	pkg    string
-}
-
-// programs are built in this order: each shares packages with those before.
-var programs = []program{
-	{"etcd", kubernetesModule, "go.etcd.io/etcd/server/v3"},
-	{"kube-apiserver", kubernetesModule, "k8s.io/kubernetes/cmd/kube-apiserver"},
-	{"kube-controller-manager", kubernetesModule, "k8s.io/kubernetes/cmd/kube-controller-manager"},
-	{"kubectl", kubernetesModule, "k8s.io/kubernetes/cmd/kubectl"},
-	{"kwok", kubernetesModule, "sigs.k8s.io/kwok/cmd/kwok"},
-	{"keda-adapter", kedaModule, "github.com/kedacore/keda/v2/cmd/adapter"},
-	{"keda-operator", kedaModule, "github.com/kedacore/keda/v2/cmd/operator"},
-}
-
-// Ensure returns the set, after building it when this version of it is not in
-// the cache. Of several processes, one builds and the others wait for it.
+// Ensure returns the programs and builds those that are not cached. Of several processes,
+// one builds and the others wait.
+//
+// With E2E_CONTROL_PLANE=optimized, KEDA is compiled with the compiler's defaults, which a
+// fair benchmark needs.
 func Ensure(ctx context.Context, logf Logf) (Set, error) {
-	build, err := newBuilder(ctx, logf)
+	variant := os.Getenv(variantVariable)
+	if variant != "" && variant != "optimized" {
+		return Set{}, fmt.Errorf("unknown %s %q: use optimized, or leave it unset", variantVariable, variant)
+	}
+	root, err := modulesDir(ctx)
 	if err != nil {
 		return Set{}, err
 	}
-	key, err := build.key()
-	if err != nil {
+	var set Set
+	if err := set.addKubernetes(ctx, logf, filepath.Join(root, "kubernetes")); err != nil {
 		return Set{}, err
 	}
-	dir, err := cache.Dir("bin", key, build.fill)
-	if err != nil {
-		return Set{}, fmt.Errorf("build the programs of the end-to-end tests: %w", err)
-	}
-	return inDir(dir)
+	err = set.addKEDA(ctx, logf, filepath.Join(root, "keda"), variant == "optimized")
+	return set, err
 }
 
-// prometheusAdapter is no part of the set: one test alone runs it.
-var prometheusAdapter = program{"prometheus-adapter", prometheusModule, "sigs.k8s.io/prometheus-adapter/cmd/adapter"}
-
-// PrometheusAdapter returns the path of that program, after building it when it is not in
-// the cache: up to ten minutes.
-func PrometheusAdapter(ctx context.Context, logf Logf) (string, error) {
-	build, err := newBuilder(ctx, logf)
+func (s *Set) addKubernetes(ctx context.Context, logf Logf, module string) error {
+	version, err := moduleField(ctx, module, "k8s.io/kubernetes", "Version")
 	if err != nil {
-		return "", err
-	}
-	hash, err := build.pinned(prometheusModule)
-	if err != nil {
-		return "", err
-	}
-	dir, err := cache.Dir("bin", prometheusAdapter.name+"_"+hash, func(dir string) error { return build.compile(prometheusAdapter, dir) })
-	if err != nil {
-		return "", fmt.Errorf("build %s: %w", prometheusAdapter.name, err)
-	}
-	return filepath.Join(dir, prometheusAdapter.name), nil
-}
-
-// inDir is the set as it lies in a filled directory.
-func inDir(dir string) (Set, error) {
-	stages, err := filepath.Glob(filepath.Join(dir, stagesDir, "*.yaml"))
-	if err != nil {
-		return Set{}, fmt.Errorf("list kwok's stages: %w", err)
-	}
-	return Set{
-		Etcd:                  filepath.Join(dir, "etcd"),
-		KubeAPIServer:         filepath.Join(dir, "kube-apiserver"),
-		KubeControllerManager: filepath.Join(dir, "kube-controller-manager"),
-		Kubectl:               filepath.Join(dir, "kubectl"),
-		Kwok:                  filepath.Join(dir, "kwok"),
-		KedaOperator:          filepath.Join(dir, "keda-operator"),
-		KedaAdapter:           filepath.Join(dir, "keda-adapter"),
-		KwokStages:            stages,
-		KedaCRDs:              filepath.Join(dir, crdsFile),
-	}, nil
-}
-
-// key names what would be built: the two versions, for people, and a hash of
-// everything that pins the sources, the recipe and the compiler.
-func (b *builder) key() (string, error) {
-	hash, err := b.pinned(kubernetesModule, kedaModule)
-	return fmt.Sprintf("kubernetes-%s_keda-%s_%s", b.kubernetes, b.keda, hash), err
-}
-
-// pinned is a hash of what pins the programs of some modules.
-func (b *builder) pinned(modules ...string) (string, error) {
-	hash := sha256.New()
-	fmt.Fprintln(hash, runtime.GOOS, runtime.GOARCH, runtime.Version(), programs, b.versionFlags(), stageFiles)
-	for _, module := range modules {
-		for _, name := range []string{"go.mod", "go.sum"} {
-			content, err := os.ReadFile(filepath.Join(b.source, module, name))
-			if err != nil {
-				return "", fmt.Errorf("read what pins the programs: %w", err)
-			}
-			hash.Write(content)
-		}
-	}
-	return hex.EncodeToString(hash.Sum(nil)[:6]), nil
-}
-
-// fill builds everything into dir. What is interrupted is not lost: the
-// packages that were compiled are in Go's own build cache.
-func (b *builder) fill(dir string) error {
-	b.logf("building Kubernetes and KEDA: half an hour on two cores, once. kube-apiserver and keda-adapter take ten minutes each. What is interrupted goes on where it was")
-	for i, p := range programs {
-		start := time.Now()
-		b.logf("[%d/%d] building %s", i+1, len(programs), p.name)
-		done := b.meanwhile(p.name)
-		err := b.compile(p, dir)
-		done()
-		if err != nil {
-			return err
-		}
-		b.logf("[%d/%d] built %s in %s", i+1, len(programs), p.name, time.Since(start).Round(time.Second))
-	}
-	if err := b.copyStages(dir); err != nil {
 		return err
 	}
-	return b.renderCRDs(dir)
+	dir, err := recipe{
+		name: "kubernetes", module: module, ldflags: versionFlags(version),
+		programs: []program{
+			{"etcd", "go.etcd.io/etcd/server/v3"},
+			{"kube-apiserver", "k8s.io/kubernetes/cmd/kube-apiserver"},
+			{"kube-controller-manager", "k8s.io/kubernetes/cmd/kube-controller-manager"},
+			{"kubectl", "k8s.io/kubernetes/cmd/kubectl"},
+			{"kwok", "sigs.k8s.io/kwok/cmd/kwok"},
+		},
+		manifests: func(dir string) error { return copyStages(ctx, module, dir) },
+	}.ensure(ctx, logf)
+	if err != nil {
+		return err
+	}
+	s.Etcd = filepath.Join(dir, "etcd")
+	s.KubeAPIServer = filepath.Join(dir, "kube-apiserver")
+	s.KubeControllerManager = filepath.Join(dir, "kube-controller-manager")
+	s.Kubectl = filepath.Join(dir, "kubectl")
+	s.Kwok = filepath.Join(dir, "kwok")
+	for _, file := range stageFiles {
+		s.KwokStages = append(s.KwokStages, filepath.Join(dir, stagesDir, filepath.FromSlash(file)))
+	}
+	return nil
 }
 
-// meanwhile says every two minutes that a program is still being built, until done is called.
-func (b *builder) meanwhile(program string) (done func()) {
-	start, built := time.Now(), make(chan struct{})
-	go func() {
-		ticker := time.NewTicker(2 * time.Minute)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ticker.C:
-				b.logf("still building %s, %s", program, time.Since(start).Round(time.Minute))
-			case <-built:
-				return
-			}
-		}
-	}()
-	return func() { close(built) }
+func (s *Set) addKEDA(ctx context.Context, logf Logf, module string, optimized bool) error {
+	dir, err := recipe{
+		name: "keda", module: module, optimized: optimized,
+		programs:  []program{{"keda-adapter", kedaPath + "/cmd/adapter"}, {"keda-operator", kedaPath + "/cmd/operator"}},
+		manifests: func(dir string) error { return renderCRDs(ctx, s.Kubectl, module, dir) },
+	}.ensure(ctx, logf)
+	if err != nil {
+		return err
+	}
+	s.KedaOperator = filepath.Join(dir, "keda-operator")
+	s.KedaAdapter = filepath.Join(dir, "keda-adapter")
+	s.KedaCRDs = filepath.Join(dir, crdsFile)
+	return nil
 }
 
-// moduleRoot is the checkout, wherever in it the test runs.
-func moduleRoot(ctx context.Context) (string, error) {
-	root, err := output(ctx, ".", "go", "list", "-m", "-f", "{{.Dir}}", "github.com/dashpot-project/dashpot")
-	return strings.TrimSpace(root), err
+// PrometheusAdapter returns the path of prometheus-adapter and builds it if it is not cached.
+func PrometheusAdapter(ctx context.Context, logf Logf) (string, error) {
+	const name = "prometheus-adapter"
+	root, err := modulesDir(ctx)
+	if err != nil {
+		return "", err
+	}
+	dir, err := recipe{
+		name: name, module: filepath.Join(root, "prometheusadapter"),
+		programs: []program{{name, "sigs.k8s.io/prometheus-adapter/cmd/adapter"}},
+	}.ensure(ctx, logf)
+	return filepath.Join(dir, name), err
+}
+
+// modulesDir is the directory of the modules that pin the programs' versions.
+func modulesDir(ctx context.Context) (string, error) {
+	root, err := moduleField(ctx, ".", "github.com/dashpot-project/dashpot", "Dir")
+	return filepath.Join(root, "test", "e2e", "build"), err
 }

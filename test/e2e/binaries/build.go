@@ -2,14 +2,21 @@ package binaries
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
+	"time"
+
+	"github.com/dashpot-project/dashpot/internal/redistest/cache"
 )
 
 const (
+	kedaPath  = "github.com/kedacore/keda/v2"
 	stagesDir = "stages"
 	crdsFile  = "keda-crds.yaml"
 )
@@ -22,81 +29,82 @@ var stageFiles = []string{
 	"pod/fast/pod-delete.yaml",
 }
 
-// builder knows the modules that pin the programs.
-type builder struct {
-	ctx        context.Context //nolint:containedctx // lives for one call of Ensure
-	logf       Logf
-	source     string // test/e2e/build
-	kubernetes string // version
-	keda       string // version
+// program is a main package and the name of its executable.
+type program struct{ name, pkg string }
+
+// recipe describes one cached directory of programs.
+type recipe struct {
+	name      string
+	module    string // directory of the go.mod that pins the sources
+	programs  []program
+	ldflags   string
+	optimized bool
+	manifests func(dir string) error // adds files to the directory; may be nil
 }
 
-func newBuilder(ctx context.Context, logf Logf) (*builder, error) {
-	root, err := moduleRoot(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("find the checkout: %w", err)
+func (r recipe) flags() []string {
+	flags := []string{"-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags=-s -w" + r.ldflags}
+	if r.optimized {
+		return flags
 	}
-	b := &builder{ctx: ctx, logf: logf, source: filepath.Join(root, "test", "e2e", "build")}
-	if b.kubernetes, err = b.list(kubernetesModule, "{{.Version}}", "k8s.io/kubernetes"); err != nil {
-		return nil, err
-	}
-	if b.keda, err = b.list(kedaModule, "{{.Version}}", "github.com/kedacore/keda/v2"); err != nil {
-		return nil, err
-	}
-	return b, nil
+	// These equal QUICK in the Makefile, so that both share the build cache.
+	return append(flags, "-gcflags=all=-l -dwarf=false", "-gcflags=std=")
 }
 
-// compile builds one program.
-func (b *builder) compile(p program, dir string) error {
-	flags := "-s -w"
-	if p.module == kubernetesModule {
-		flags += b.versionFlags()
+// ensure returns the cached directory, which is named after everything that affects the build.
+func (r recipe) ensure(ctx context.Context, logf Logf) (string, error) {
+	hash := sha256.New()
+	fmt.Fprintln(hash, runtime.GOOS, runtime.GOARCH, runtime.Version(), r.programs, r.flags())
+	for _, name := range []string{"go.mod", "go.sum"} {
+		content, err := os.ReadFile(filepath.Join(r.module, name))
+		if err != nil {
+			return "", fmt.Errorf("build %s: %w", r.name, err)
+		}
+		hash.Write(content)
 	}
-	_, err := output(b.ctx, filepath.Join(b.source, p.module), "go", "build", "-trimpath", "-mod=readonly",
-		"-ldflags", flags, "-o", filepath.Join(dir, p.name), p.pkg)
-	return err
+	return cache.Dir("bin", fmt.Sprintf("%s_%x", r.name, hash.Sum(nil)[:6]), func(dir string) error {
+		logf("building %s once: about 15 minutes on two cores. An interrupted build resumes", r.name)
+		for _, p := range r.programs {
+			start := time.Now()
+			args := slices.Concat([]string{"build"}, r.flags(), []string{"-o", filepath.Join(dir, p.name), p.pkg})
+			if _, err := output(ctx, r.module, "go", args...); err != nil {
+				return err
+			}
+			logf("built %s in %s", p.name, time.Since(start).Round(time.Second))
+		}
+		if r.manifests == nil {
+			return nil
+		}
+		return r.manifests(dir)
+	})
 }
 
 // versionFlags make the linker state Kubernetes' version, as its own release
 // build does: kwok refuses to talk to an API server that has none.
-func (b *builder) versionFlags() string {
+func versionFlags(version string) string {
 	const variable = " -X k8s.io/component-base/version."
-	major, rest, _ := strings.Cut(strings.TrimPrefix(b.kubernetes, "v"), ".")
+	major, rest, _ := strings.Cut(strings.TrimPrefix(version, "v"), ".")
 	minor, _, _ := strings.Cut(rest, ".")
-	return variable + "gitVersion=" + b.kubernetes + variable + "gitMajor=" + major + variable + "gitMinor=" + minor
+	return variable + "gitVersion=" + version + variable + "gitMajor=" + major + variable + "gitMinor=" + minor
 }
 
 // copyStages copies kwok's stages out of its module.
-func (b *builder) copyStages(dir string) error {
-	kwok, err := b.list(kubernetesModule, "{{.Dir}}", "sigs.k8s.io/kwok")
+func copyStages(ctx context.Context, module, dir string) error {
+	kwok, err := moduleField(ctx, module, "sigs.k8s.io/kwok", "Dir")
 	if err != nil {
 		return err
 	}
-	target := filepath.Join(dir, stagesDir)
-	if err := os.Mkdir(target, 0o755); err != nil {
-		return fmt.Errorf("copy kwok's stages: %w", err)
-	}
-	for _, file := range stageFiles {
-		content, err := os.ReadFile(filepath.Join(kwok, "kustomize", "stage", filepath.FromSlash(file)))
-		if err != nil {
-			return fmt.Errorf("copy kwok's stages: %w", err)
-		}
-		name := strings.ReplaceAll(file, "/", "-")
-		if err := os.WriteFile(filepath.Join(target, name), content, 0o644); err != nil {
-			return fmt.Errorf("copy kwok's stages: %w", err)
-		}
-	}
-	return nil
+	return os.CopyFS(filepath.Join(dir, stagesDir), os.DirFS(filepath.Join(kwok, "kustomize", "stage")))
 }
 
 // renderCRDs applies KEDA's patches to its CRDs, without which the API server
 // does not accept them.
-func (b *builder) renderCRDs(dir string) error {
-	keda, err := b.list(kedaModule, "{{.Dir}}", "github.com/kedacore/keda/v2")
+func renderCRDs(ctx context.Context, kubectl, module, dir string) error {
+	keda, err := moduleField(ctx, module, kedaPath, "Dir")
 	if err != nil {
 		return err
 	}
-	crds, err := output(b.ctx, dir, filepath.Join(dir, "kubectl"), "kustomize", filepath.Join(keda, "config", "crd"))
+	crds, err := output(ctx, dir, kubectl, "kustomize", filepath.Join(keda, "config", "crd"))
 	if err != nil {
 		return err
 	}
@@ -106,9 +114,9 @@ func (b *builder) renderCRDs(dir string) error {
 	return nil
 }
 
-// list asks Go about a dependency of one of the modules.
-func (b *builder) list(module, format, dependency string) (string, error) {
-	text, err := output(b.ctx, filepath.Join(b.source, module), "go", "list", "-m", "-f", format, dependency)
+// moduleField returns a field of "go list -m" for a dependency of the module in dir.
+func moduleField(ctx context.Context, dir, dependency, field string) (string, error) {
+	text, err := output(ctx, dir, "go", "list", "-mod=readonly", "-m", "-f", "{{."+field+"}}", dependency)
 	return strings.TrimSpace(text), err
 }
 
@@ -116,7 +124,7 @@ func (b *builder) list(module, format, dependency string) (string, error) {
 func output(ctx context.Context, dir, name string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOWORK=off", "GOOS=", "GOARCH=")
+	cmd.Env = append(os.Environ(), "GOWORK=off", "GOOS=", "GOARCH=", "GOFLAGS=", "CGO_ENABLED=0", "GOGC=400")
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	stdout, err := cmd.Output()
