@@ -14,35 +14,38 @@ import (
 // 10000 higher, to be below that range too.
 const (
 	firstPort = 11000
-	lastPort  = 22000
+	lastPort  = firstPort + busOffset
 	busOffset = 10000
 )
 
-var taken struct {
-	sync.Mutex
-	ports map[int]bool
-}
+// reservations keeps the sockets of reserve from being closed by the garbage collector.
+var reservations sync.Map
 
-// FreePort returns a TCP port on which nothing listens, on any local address,
-// and that this process has not been given before.
+// FreePort returns a TCP port on which nothing listens, on any local address.
+// No other caller on this machine gets the same port while this process lives.
 func FreePort() (int, error) {
-	taken.Lock()
-	defer taken.Unlock()
-	if taken.ports == nil {
-		taken.ports = map[int]bool{}
-	}
 	var last error
 	for range 200 {
 		port := firstPort + rand.IntN(lastPort-firstPort)
-		if taken.ports[port] {
-			continue
-		}
-		if last = errors.Join(probe(port), probe(port+busOffset)); last == nil {
-			taken.ports[port] = true
+		if last = reserve(port); last == nil {
 			return port, nil
 		}
 	}
 	return 0, fmt.Errorf("no free port between %d and %d: %w", firstPort, lastPort, last)
+}
+
+// reserve uses the UDP port of the same number as a lock between processes: a TCP port
+// looks free to a parallel test suite while its server starts or restarts.
+func reserve(port int) error {
+	lock, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(probe(port), probe(port+busOffset)); err != nil {
+		return errors.Join(err, lock.Close())
+	}
+	reservations.Store(port, lock)
+	return nil
 }
 
 func probe(port int) error {
