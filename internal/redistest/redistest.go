@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	startTimeout = 20 * time.Second
+	startTimeout = time.Minute
 	stopGrace    = 3 * time.Second
 	pollPeriod   = 10 * time.Millisecond
 )

@@ -19,7 +19,7 @@ import (
 
 // limit is how long a count may take on a busy machine: a KEDA poll, a few syncs of the
 // HPA, and an HPA that is new.
-const limit = time.Minute
+const limit = scenario.Timeout
 
 // side is one of the three ways in which a Deployment is scaled here, by 5 jobs per
 // replica each.
@@ -94,8 +94,7 @@ func (s side) awaitActive(hpa string, want corev1.ConditionStatus) {
 
 // TestThreeSidesAndTheirFaults: KEDA's own trigger, Dashpot's trigger behind KEDA and a
 // StabilizedMetric behind a native HPA scale side by side. When KEDA's adapter is away,
-// hangs or fails, what it serves fails, which holds; the native one scales on, and its
-// requests take no longer.
+// hangs or fails, what it serves fails, which holds; the native one scales on.
 func TestThreeSidesAndTheirFaults(t *testing.T) {
 	kedas := newSide(t, "KEDA's trigger", scaledObject(`type: redis`, ""))
 	dashpots := newSide(t, "Dashpot's trigger", scaledObject(`type: external`, `scalerAddress: "{{.Scaler}}", source: redis, interval: "1", `))
@@ -110,29 +109,21 @@ func TestThreeSidesAndTheirFaults(t *testing.T) {
 		}
 	}
 
-	l := newLoad(t, native.Namespace+"/jobs",
-		fmt.Sprintf("%s/s0-redis-jobs?labelSelector=scaledobject.keda.sh%%2Fname%%3D%s", kedas.Namespace, scenario.Worker))
+	delegated := fmt.Sprintf("%s/s0-redis-jobs?labelSelector=scaledobject.keda.sh%%2Fname%%3D%s", kedas.Namespace, scenario.Worker)
 	count := int32(4)
 	for _, f := range kedaFaults(t) {
-		var rounds []round
-		for range 3 {
-			calm := l.measure(t)
-			f.begin()
-			rounds = append(rounds, round{calm, l.measure(t)})
-			t.Logf("%s: %s", f.name, rounds[len(rounds)-1])
-			for _, s := range []side{kedas, dashpots} { // KEDA's adapter serves both
-				s.awaitActive("keda-hpa-"+scenario.Worker, corev1.ConditionFalse)
-			}
-			count = 12 - count // 8, 4, 8 …
-			native.Queue("jobs", int(count*5))
-			native.Await(count, limit)
-			f.heal()
-			for _, s := range []side{kedas, dashpots} {
-				s.awaitActive("keda-hpa-"+scenario.Worker, corev1.ConditionTrue)
-			}
-			l.awaitKEDA(t)
+		f.begin()
+		for _, s := range []side{kedas, dashpots} { // KEDA's adapter serves both
+			s.awaitActive("keda-hpa-"+scenario.Worker, corev1.ConditionFalse)
 		}
-		checkRounds(t, f.name, rounds)
+		checkIsolation(t, f.name, native.Namespace+"/jobs", delegated)
+		count = 12 - count // 8, 4, 8 …
+		native.Queue("jobs", int(count*5))
+		native.Await(count, limit)
+		f.heal()
+		for _, s := range []side{kedas, dashpots} {
+			s.awaitActive("keda-hpa-"+scenario.Worker, corev1.ConditionTrue)
+		}
 	}
 	for _, s := range []side{kedas, dashpots} {
 		s.Queue("jobs", 30)
@@ -160,10 +151,19 @@ func kedaFaults(t *testing.T) []fault {
 	}
 }
 
-// TestKEDAsTriggerStabilised: KEDA's own metric, read by its name, through a window of
+func TestDelegatedMetrics(t *testing.T) {
+	t.Parallel()
+	scenarios := map[string]func(*testing.T){"KEDA": testKEDAsTriggerStabilised}
+	if scenario.Full() {
+		scenarios["prometheus-adapter"] = testBesidePrometheusAdapter
+	}
+	scenario.Together(t, scenarios)
+}
+
+// testKEDAsTriggerStabilised: KEDA's own metric, read by its name, through a window of
 // 60 s: a dip of 20 s takes the workload down that follows the raw number, and not the
 // one behind the window.
-func TestKEDAsTriggerStabilised(t *testing.T) {
+func testKEDAsTriggerStabilised(t *testing.T) {
 	raw := newSide(t, "raw", scaledObject(`type: redis`, ""))
 	raw.second("steady")
 	raw.apply(steadyManifest)

@@ -1,9 +1,7 @@
 //go:build e2e
 
-// Package coexistence_test runs Dashpot's adapter in the one place where the HPA
-// controller asks for external metrics, with KEDA's adapter and prometheus-adapter behind
-// it as delegates: the Kubernetes API server and HPA controller, KEDA's operator and
-// adapter, Prometheus and its adapter, Redis, two scalers and two adapters.
+// Package coexistence_test tests Dashpot's metrics adapter as the cluster's external metrics
+// API, with KEDA's adapter as a delegate. `make e2e-full` adds prometheus-adapter.
 package coexistence_test
 
 import (
@@ -52,7 +50,9 @@ func TestMain(m *testing.M) {
 			return 0, err
 		}
 		defer env.front.stop()
-		defer env.prometheus.Close()
+		if env.prometheus != nil {
+			defer env.prometheus.Close()
+		}
 		return m.Run(), nil
 	})
 }
@@ -76,26 +76,19 @@ func startAdapters(ctx context.Context, dir, state string) (err error) {
 	if env.front, err = startFront(ctx); err != nil {
 		return err
 	}
-	behindPrometheus, err := startPrometheusAdapter(ctx, dir)
-	if err != nil {
-		return err
-	}
 	_, _, authority := env.cluster.ServingFiles()
 	tokenFile, file := filepath.Join(dir, "token"), filepath.Join(dir, "delegates.yaml")
-	delegates := fmt.Sprintf(`delegates:
-- name: keda
-  url: https://%s
-  caFile: %s
-  tokenFile: %s
-  match:
-    labels: [scaledobject.keda.sh/name]
-- name: prometheus
-  url: https://%s
-  caFile: %s
-  tokenFile: %s
-  match:
-    metrics: [shop_*]
-`, env.front.address, authority, tokenFile, behindPrometheus, authority, tokenFile)
+	delegate := func(name, address, match string) string {
+		return fmt.Sprintf("- {name: %s, url: %q, caFile: %q, tokenFile: %q, match: {%s}}\n", name, "https://"+address, authority, tokenFile, match)
+	}
+	delegates := "delegates:\n" + delegate("keda", env.front.address, "labels: [scaledobject.keda.sh/name]")
+	if scenario.Full() {
+		address, err := startPrometheusAdapter(ctx, dir)
+		if err != nil {
+			return err
+		}
+		delegates += delegate("prometheus", address, "metrics: [shop_*]")
+	}
 	err = errors.Join(os.WriteFile(tokenFile, []byte(env.token), 0o600), os.WriteFile(file, []byte(delegates), 0o600))
 	if err != nil {
 		return err

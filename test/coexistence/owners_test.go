@@ -47,9 +47,10 @@ func hpaOwner(name string) owner {
 }
 
 // TestOwnersOfOneTarget: where several autoscalers have one workload, the HPA controller
-// says so in each of their HPAs and lets none of them scale (C42 a and b). Once there is
+// says so in each of their HPAs and lets none of them scale. Once there is
 // one left, it does.
 func TestOwnersOfOneTarget(t *testing.T) {
+	t.Parallel()
 	scenario.Together(t, map[string]func(*testing.T){
 		"two ScaledObjects":            testOwners(scaledObjectOwner("day"), scaledObjectOwner("night")),
 		"two HPAs":                     testOwners(hpaOwner("day"), hpaOwner("night")),

@@ -8,10 +8,10 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-// TestBesidePrometheusAdapter: an HPA on a metric of prometheus-adapter, whose external
+// testBesidePrometheusAdapter: an HPA on a metric of prometheus-adapter, whose external
 // rule gives it, scales as it would without Dashpot in between; and so does one on a
 // StabilizedMetric that reads the same metric.
-func TestBesidePrometheusAdapter(t *testing.T) {
+func testBesidePrometheusAdapter(t *testing.T) {
 	env.prometheus.Set("shop_orders", 37)
 	s := newSide(t, "prometheus-adapter's metric", ordersManifest)
 	s.second("steady")

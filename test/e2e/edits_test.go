@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,7 +24,7 @@ func testTwoTriggersEdited(t *testing.T) {
 	both := func(listLength string) object {
 		first := maps.Clone(metadata)
 		first["listLength"] = listLength
-		return stabilised(w.dashpot("first", first), w.dashpot("second", metadata))
+		return editable(w.dashpot("first", first), w.dashpot("second", metadata))
 	}
 	r := w.Record()
 	w.apply(both("5"))
@@ -48,17 +47,17 @@ func testModesSwitched(t *testing.T) {
 	w.Queue("jobs", 100)
 	window := map[string]string{"cooldownPeriod": "60", "behavior": jumpUp + "\nscaleDown: {stabilizationWindowSeconds: 60}"}
 	r := w.Record()
-	w.apply(stabilised(w.dashpot("jobs", nil)))
+	w.apply(editable(w.dashpot("jobs", nil)))
 	w.Await(20, time.Minute)
 	for _, metadata := range []map[string]string{window, nil, window} {
-		w.apply(stabilised(w.dashpot("jobs", metadata)))
+		w.apply(editable(w.dashpot("jobs", metadata)))
 		time.Sleep(10 * time.Second)
 		w.Expect(r, 0, 1, 20)
 	}
+	busy := w.awaitRecommendation(20)
 	w.Queue("jobs", 25)
-	fell := time.Now()
 	at := w.Await(5, 2*time.Minute)
-	if held := at.Sub(fell); held < 57*time.Second {
+	if held := at.Sub(busy); held < time.Minute {
 		t.Errorf("20 was held for %v after the queue fell, want the window of 60s", held)
 	}
 	w.Expect(r, 0, 1, 20, 5)
@@ -68,10 +67,10 @@ func testModesSwitched(t *testing.T) {
 func remade(t *testing.T, p *pair, disturb func()) {
 	w := newWorkload(t, p, 12)
 	w.Queue("jobs", 60)
-	o := stabilised(w.dashpot("jobs", map[string]string{"cooldownPeriod": "20", "behavior": "scaleDown: {stabilizationWindowSeconds: 20}"}))
+	o := editable(w.dashpot("jobs", map[string]string{"cooldownPeriod": "20", "behavior": "scaleDown: {stabilizationWindowSeconds: 20}"}))
 	w.apply(o)
 	r := w.Record()
-	w.Steady(r, 10*time.Second, 12)
+	w.awaitRecommendation(12)
 	objects := env.cluster.Dynamic.Resource(scaledObjects).Namespace(w.Namespace)
 	if err := objects.Delete(t.Context(), scenario.Worker, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
@@ -97,27 +96,18 @@ func testObjectsMadeAgainKilled(t *testing.T) {
 	remade(t, p, func() { p.killBoth(t) })
 }
 
-// testExamplesApply applies every example that is for KEDA to the real API server.
+// testExamplesApply has the API server validate every example for KEDA.
 func testExamplesApply(t *testing.T) {
 	files, err := filepath.Glob("../../examples/*/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no examples: %v", err)
 	}
 	for _, file := range files {
-		if strings.HasPrefix(filepath.Base(filepath.Dir(file)), "native-") { // of the other door
+		if strings.HasPrefix(filepath.Base(filepath.Dir(file)), "native-") {
 			continue
 		}
-		namespace, err := env.cluster.CreateNamespace(t.Context(), "example")
-		if err != nil {
-			t.Fatal(err)
+		if err := env.cluster.Validate(t.Context(), file); err != nil {
+			t.Error(err)
 		}
-		manifest, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := env.cluster.Apply(t.Context(), namespace, string(manifest)); err != nil {
-			t.Errorf("%s: %v", file, err)
-		}
-		removeScaledObjects(t, namespace)
 	}
 }

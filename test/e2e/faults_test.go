@@ -28,7 +28,7 @@ func testSourceHangs(t *testing.T) {
 	}
 	w.apply(o)
 	r := w.Record()
-	w.Steady(r, 2*hpaSync+5*time.Second, 6)
+	w.awaitRecommendation(6)
 	w.Redis.Suspend()
 	w.Steady(r, 2*time.Minute, 6)
 	w.Redis.Resume()
@@ -55,14 +55,14 @@ func testBadMetadataAtFour(t *testing.T) {
 	w := newWorkload(t, env.pair, 4)
 	good := w.dashpot("jobs", map[string]string{"cooldownPeriod": "5", "behavior": "scaleDown: {stabilizationWindowSeconds: 5}"})
 	w.Queue("jobs", 20)
-	w.apply(stabilised(good, w.keda("others")))
+	w.apply(editable(good, w.keda("others")))
 	r := w.Record()
 	// KEDA 2.21 takes a poll during which its object is edited for one that found no work. If
 	// it is the first, no cooldown holds it either: 4 → 0.
 	w.awaitActive()
 	w.Steady(r, 10*time.Second, 4)
 	bad := w.dashpot("jobs", map[string]string{"cooldownPeriod": "5", "behavior": "scaleDown: {stabilisationWindowSeconds: 5}"})
-	w.apply(stabilised(bad, w.keda("others")))
+	w.apply(editable(bad, w.keda("others")))
 	w.awaitEvent("stabilisationWindowSeconds")
 	w.Queue("jobs", 0)
 	w.Steady(r, 30*time.Second, 4)
@@ -86,7 +86,7 @@ func (w *workload) awaitActive() {
 func (w *workload) awaitEvent(text string) {
 	w.T.Helper()
 	var seen []string
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(kedaLimit); time.Now().Before(deadline); time.Sleep(500 * time.Millisecond) {
 		events, err := env.cluster.Events(w.T.Context(), w.Namespace, "ScaledObject", scenario.Worker)
 		if err != nil {
 			w.T.Fatal(err)
@@ -106,13 +106,14 @@ func (w *workload) awaitEvent(text string) {
 // for its cooldown.
 func testAdopted(t *testing.T) {
 	w := newWorkload(t, env.pair, 3)
+	r, created := w.Record(), time.Now()
 	w.apply(stabilised(w.dashpot("jobs", map[string]string{
 		"cooldownPeriod": "30", "behavior": "scaleDown: {stabilizationWindowSeconds: 30}",
 	})))
-	r := w.Record()
-	w.Steady(r, 28*time.Second, 3)
 	w.Await(0, time.Minute)
-	w.Expect(r, 3, 1, 0)
+	if h := w.Expect(r, 3, 1, 0); !t.Failed() && h[1].At.Sub(created) < 30*time.Second {
+		t.Errorf("scaled down after %v, want the window of 30s first", h[1].At.Sub(created))
+	}
 }
 
 // testFlushAll empties Dashpot's own Redis: what sleeps stays asleep, what works keeps
@@ -120,12 +121,12 @@ func testAdopted(t *testing.T) {
 func testFlushAll(t *testing.T) {
 	p := ownPair(t)
 	asleep, busy := newWorkload(t, p, 0), newWorkload(t, p, 6)
-	metadata := map[string]string{"cooldownPeriod": "20", "behavior": jumpUp + "\nscaleDown: {stabilizationWindowSeconds: 20}"}
+	metadata := map[string]string{"cooldownPeriod": "20", "behavior": jumpUp + "\nscaleDown: {stabilizationWindowSeconds: 300}"}
 	busy.Queue("jobs", 30)
 	asleep.apply(stabilised(asleep.dashpot("jobs", metadata)))
 	busy.apply(stabilised(busy.dashpot("jobs", metadata)))
 	rAsleep, rBusy := asleep.Record(), busy.Record()
-	asleep.Steady(rAsleep, 10*time.Second, 0)
+	busy.awaitRecommendation(6)
 	for range 3 {
 		flush(t, p)
 		asleep.Steady(rAsleep, 5*time.Second, 0)

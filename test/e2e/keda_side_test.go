@@ -30,7 +30,7 @@ type kedaSide struct {
 
 // kedaLimit is how long KEDA may take to come to anything, with a hundred objects at once
 // and on a busy machine.
-const kedaLimit = 5 * time.Minute
+const kedaLimit = 3 * time.Minute
 
 // newKedaSide makes a namespace, whose ScaledObjects go when the test ends.
 func newKedaSide(t *testing.T, prefix string) kedaSide {

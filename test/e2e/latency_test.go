@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && bench
 
 package e2e
 
@@ -11,10 +11,10 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-// testLatency prints, and does not judge, how long a first job waits for a replica: by
+// TestActivationLatency measures how long a first job waits for a replica: by
 // external-push and a poke, by external-push alone, and by KEDA's own trigger polled
 // every second.
-func testLatency(t *testing.T) {
+func TestActivationLatency(t *testing.T) {
 	const runs = 10
 	poked := newWorkload(t, env.pair, 0)
 	pushed := newWorkload(t, env.pair, 0)

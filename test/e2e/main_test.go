@@ -1,11 +1,8 @@
 //go:build e2e
 
-// Package e2e runs Dashpot's main job on real parts: the Kubernetes API server and
-// HPA controller, KEDA's operator and metrics adapter, Redis, and two replicas of the
-// scaler that KEDA's round robin reaches.
-//
-// Scenarios run side by side, each in a namespace of its own with a Redis of its own
-// for its queue. Their waiting is what they test, so they take minutes.
+// Package e2e tests two scaler processes with a real API server, HPA controller, KEDA and
+// Redis. The scenarios share one control plane and run in parallel, each with its own
+// namespace and queue.
 package e2e
 
 import (
@@ -102,10 +99,10 @@ func (p *pair) killBoth(t *testing.T) {
 	}
 }
 
-// TestSync2s runs the scenarios that need a quick HPA controller, TestSync15s those
-// that claim Kubernetes' default. Each first sets the controller's period.
-func TestSync2s(t *testing.T) {
+func TestScenarios(t *testing.T) {
 	runAll(t, 2*time.Second, map[string]func(*testing.T){
+		"push activates between polls":       testPushActivates,
+		"pass-through as KEDA's own":         testPassThroughAsKEDA,
 		"exact count and both cooldowns":     testExactCount,
 		"one pod per 15s":                    testOnePodPer15s,
 		"one pod per 15s, replicas killed":   testOnePodPer15sKilled,
@@ -131,15 +128,13 @@ func TestSync2s(t *testing.T) {
 		"mutual TLS":                         testMutualTLS,
 		"certificates rotate":                testRotation,
 	})
-	t.Run("push to replica 1", testLatency)
-}
-
-func TestSync15s(t *testing.T) {
-	runAll(t, 15*time.Second, map[string]func(*testing.T){
-		"one pod per 15s":            testOnePodPer15s,
-		"source hangs":               testSourceHangs,
-		"pass-through as KEDA's own": testPassThroughAsKEDA,
-	})
+	if scenario.Full() {
+		runAll(t, 15*time.Second, map[string]func(*testing.T){
+			"one pod per 15s":            testOnePodPer15s,
+			"source hangs":               testSourceHangs,
+			"pass-through as KEDA's own": testPassThroughAsKEDA,
+		})
+	}
 }
 
 func runAll(t *testing.T, sync time.Duration, scenarios map[string]func(*testing.T)) {

@@ -159,7 +159,7 @@ func testMutualTLS(t *testing.T) {
 	right.applyMutual("external-push", ours.PEM, mine, tenMinutes)
 	kedaSide{t, right.Namespace}.external(scenario.Worker)
 	r := right.Record()
-	right.Steady(r, 5*time.Second, 0) // past KEDA's first poll
+	kedaSide{t, right.Namespace}.awaitActive(scenario.Worker, false) // past KEDA's first poll
 	right.Queue("jobs", 20)
 	right.Await(4, kedaLimit)
 	right.Expect(r, 0, 1, 4)
@@ -190,7 +190,7 @@ func (w *workload) awaitRefusal(name, why string) {
 	w.T.Helper()
 	keda := kedaSide{w.T, w.Namespace}
 	ready, said := metav1.ConditionStatus(""), false
-	for deadline := time.Now().Add(kedaLimit); ready != metav1.ConditionFalse || !said; time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(kedaLimit); ready != metav1.ConditionFalse || !said; time.Sleep(2 * time.Second) {
 		if time.Now().After(deadline) {
 			w.T.Fatalf("%s: the condition Ready is %q; that %q was said: %v", name, ready, why, said)
 		}

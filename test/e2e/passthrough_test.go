@@ -3,38 +3,40 @@
 package e2e
 
 import (
-	"slices"
+	"fmt"
 	"testing"
 	"time"
 )
 
-// testPassThroughAsKEDA drives two Deployments over one trace, one by KEDA's own redis
-// trigger and one by ours in pass-through, both under the HPA's default behavior. The
-// counts are the same: its steps, its tolerance (104 jobs on 20 replicas change nothing)
-// and its 300 s window.
+// testPassThroughAsKEDA gives KEDA's redis trigger and Dashpot's the same queue lengths.
+// The two HPAs sync at different moments, so only the settled counts are comparable.
 func testPassThroughAsKEDA(t *testing.T) {
 	ours, theirs := newWorkload(t, env.pair, 0), newWorkload(t, env.pair, 0)
-	o := object{max: 30, polling: 5, cooldown: 300}
+	window := 30 * time.Second
+	if hpaSync >= 15*time.Second {
+		window = 5 * time.Minute
+	}
+	o := object{max: 30, polling: 5, cooldown: 300, behavior: fmt.Sprintf("behavior: {scaleDown: {stabilizationWindowSeconds: %.0f}}", window.Seconds())}
 	o.triggers = []trigger{ours.dashpot("jobs", nil)}
 	ours.apply(o)
 	o.triggers = []trigger{theirs.keda("jobs")}
 	theirs.apply(o)
-	rOurs, rTheirs := ours.Record(), theirs.Record()
 	for _, step := range []struct {
 		jobs int
-		wait time.Duration
-	}{{37, time.Minute}, {100, time.Minute}, {104, 45 * time.Second}, {33, 6 * time.Minute}} {
+		want int32
+	}{{37, 8}, {100, 20}, {104, 20}, {33, 7}} { // 104 is within the HPA's tolerance
 		ours.Queue("jobs", step.jobs)
 		theirs.Queue("jobs", step.jobs)
-		time.Sleep(step.wait)
+		settleAt(step.want, window, theirs, ours)
 	}
-	a, b := rOurs.History(), rTheirs.History()
-	t.Logf("ours   %s", a)
-	t.Logf("KEDA's %s", b)
-	if !slices.Equal(a.Replicas(), b.Replicas()) {
-		t.Errorf("ours went %v, KEDA's %v", a.Replicas(), b.Replicas())
+}
+
+// settleAt waits until all workloads have n replicas, and checks that they keep them.
+func settleAt(n int32, limit time.Duration, workloads ...*workload) {
+	for _, w := range workloads {
+		w.Await(n, limit)
 	}
-	if last := b.Replicas()[len(b)-1]; last != 7 {
-		t.Errorf("KEDA's own ended at %d, want 7: the trace did not run as intended", last)
+	for _, w := range workloads {
+		w.Steady(w.Record(), 2*hpaSync, n)
 	}
 }

@@ -41,7 +41,7 @@ func (r rotation) trusting(shown ...certtest.Pair) *tls.Config {
 	return config
 }
 
-// testRotation exchanges authority and all certificates in three steps, as docs/tls.md has
+// testRotation exchanges authority and all certificates in three steps, as docs/tasks/mtls.md has
 // them, while KEDA, a client with one connection and one with ever new ones ask: no request
 // fails, and no stream ends. At the end only the new certificates are let in.
 func testRotation(t *testing.T) {
@@ -74,7 +74,6 @@ func testRotation(t *testing.T) {
 	}
 	shown.Store(r.trusting(latterKEDA)) // and the clients'
 	r.apply(both, latterKEDA, tenMinutes+1)
-	time.Sleep(20 * time.Second)          // KEDA has read its Secrets by then
 	p.update(t, latterServer, latter.PEM) // 3. the former authority is known no more
 	time.Sleep(5 * time.Second)
 	end()
@@ -89,12 +88,33 @@ func testRotation(t *testing.T) {
 	r.noComplaints()
 }
 
-// apply applies the objects. KEDA reads Secrets again when an object changes.
+// apply applies the objects and waits until KEDA has restarted their scalers, which is when
+// it reads their Secrets.
 func (r rotation) apply(authorities []byte, shown certtest.Pair, polling int) {
 	r.Helper()
-	r.awake.applyMutual("external-push", authorities, shown, polling)
-	r.asleep.applyMutual("external-push", authorities, shown, polling)
-	r.alone.applyMutual("external", authorities, shown, polling)
+	for w, kind := range map[*workload]string{r.awake: "external-push", r.asleep: "external-push", r.alone: "external"} {
+		before := r.scalerStarts(w)
+		w.applyMutual(kind, authorities, shown, polling)
+		scenario.Eventually(r.T, func() error {
+			if r.scalerStarts(w) == before {
+				return fmt.Errorf("KEDA has not reconciled the ScaledObject in %s", w.Namespace)
+			}
+			return nil
+		})
+	}
+}
+
+func (r rotation) scalerStarts(w *workload) (n int) {
+	log, err := env.cluster.Logs("keda-operator")
+	if err != nil {
+		r.Fatal(err)
+	}
+	for line := range strings.Lines(log) {
+		if strings.Contains(line, w.Namespace) && strings.Contains(line, "Initializing Scaling logic") {
+			n++
+		}
+	}
+	return n
 }
 
 // droppedReading is what KEDA 2.21 answers to whoever asked in the moment in which an object
@@ -171,7 +191,9 @@ func (r rotation) noComplaints() {
 		for _, e := range events {
 			// KEDA and who runs the Deployment may write it at once; KEDA tries again.
 			conflict := strings.Contains(e.Message, "the object has been modified")
-			if e.Type != corev1.EventTypeNormal && !conflict {
+			// Dashpot's own warnings are about a slow Redis, not about TLS.
+			byKEDA := !strings.Contains(e.Source.Component+e.ReportingController, "dashpot")
+			if e.Type != corev1.EventTypeNormal && byKEDA && !conflict {
 				r.Errorf("%s: %s", e.Reason, e.Message)
 			}
 		}
@@ -200,7 +222,7 @@ func steadily(t *testing.T, what string, ask func(context.Context) error) (end f
 			select {
 			case <-stop:
 				return
-			case <-time.After(50 * time.Millisecond):
+			case <-time.After(250 * time.Millisecond):
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			if err := ask(ctx); err != nil {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dashpot-project/dashpot/test/e2e/cluster"
+	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
 // Cooldowns and polling of most scenarios, in seconds. KEDA's cooldown is two polls.
@@ -19,11 +19,30 @@ func stabilised(triggers ...trigger) object {
 	return object{max: 20, polling: polling, cooldown: kedaCooldown, behavior: transparent, triggers: triggers}
 }
 
-// jump lets a policy go up at once.
+// editable is for ScaledObjects that change while pods run. KEDA counts a poll that an edit
+// interrupts as inactive, so its cooldown must outlast a few delayed polls.
+func editable(triggers ...trigger) object {
+	o := stabilised(triggers...)
+	o.cooldown = 20
+	return o
+}
+
+// testPushActivates can pass only through the stream: KEDA's second poll is ten minutes away.
+func testPushActivates(t *testing.T) {
+	w := newWorkload(t, env.pair, 0)
+	o := stabilised(w.dashpot("jobs", nil))
+	o.polling = tenMinutes
+	w.apply(o)
+	kedaSide{t, w.Namespace}.awaitActive(scenario.Worker, false)
+	w.Queue("jobs", 1)
+	w.Await(1, time.Minute)
+}
+
+// jumpUp lets a policy go up at once.
 const jumpUp = `scaleUp: {policies: [{type: Pods, value: 1000, periodSeconds: 1}]}`
 
 // testExactCount: 37 jobs, 5 per replica, take the workload from 0 to exactly 8; once
-// the queue is empty it returns to 0 after both cooldowns and not before.
+// the queue is empty it returns to 0 after the cooldown and not before.
 func testExactCount(t *testing.T) {
 	w := newWorkload(t, env.pair, 0)
 	w.apply(stabilised(w.dashpot("jobs", map[string]string{
@@ -32,17 +51,12 @@ func testExactCount(t *testing.T) {
 	r := w.Record()
 	w.Queue("jobs", 37)
 	w.Await(8, time.Minute)
-	time.Sleep(3 * hpaSync)
-	w.Expect(r, 0, 1, 8)
-
-	empty := time.Now()
+	busy := w.awaitRecommendation(8)
 	w.Queue("jobs", 0)
 	zero := w.Await(0, 2*time.Minute)
 	w.Expect(r, 0, 1, 8, 1, 0)
-	// Activity is what was last measured, at most an interval or a poll before the queue
-	// was emptied, and KEDA starts its own cooldown at its last poll that saw it.
-	if quiet, want := zero.Sub(empty), (15+kedaCooldown-2*polling)*time.Second; quiet < want {
-		t.Errorf("0 after %v without work, want both cooldowns: %v at least", quiet, want)
+	if idle := zero.Sub(busy); idle < 15*time.Second {
+		t.Errorf("0 replicas after %v, want the cooldown of 15s first", idle)
 	}
 }
 
@@ -55,24 +69,13 @@ func glide(t *testing.T, p *pair, disturb func()) {
 		"behavior":       "scaleDown: {stabilizationWindowSeconds: 0, policies: [{type: Pods, value: 1, periodSeconds: 15}]}",
 	})))
 	r := w.Record()
-	w.Steady(r, 3*hpaSync+5*time.Second, 6)
+	busy := w.awaitRecommendation(6)
 	w.Queue("jobs", 0)
 	w.Await(4, 3*time.Minute)
 	disturb()
 	w.Await(0, 5*time.Minute)
-	checkSteps(t, w.Expect(r, 6, 5, 4, 3, 2, 1, 0))
-}
-
-// checkSteps checks that the steps down to 1 are 15 s apart and no less. How much more
-// depends on the machine and on what was killed between two steps: it is printed.
-func checkSteps(t *testing.T, h cluster.History) {
-	t.Helper()
-	for i := 2; i+1 < len(h); i++ {
-		apart := h[i].At.Sub(h[i-1].At)
-		t.Logf("%d follows %d after %.1f s", h[i].Replicas, h[i-1].Replicas, apart.Seconds())
-		if apart < 14500*time.Millisecond {
-			t.Errorf("%d follows %d after %v, want 15s at least", h[i].Replicas, h[i-1].Replicas, apart)
-		}
+	if h := w.Expect(r, 6, 5, 4, 3, 2, 1, 0); !t.Failed() {
+		scenario.CheckRate(t, h[1:len(h)-1], busy, 15*time.Second, hpaSync)
 	}
 }
 
@@ -83,7 +86,7 @@ func testOnePodPer15sKilled(t *testing.T) {
 	glide(t, p, func() { p.killBoth(t) })
 }
 
-// dip empties the queue for 30 s inside a window of 60 s.
+// dip empties the queue for 20 s inside a window of 60 s.
 func dip(t *testing.T, p *pair, disturb func()) {
 	w := newWorkload(t, p, 6)
 	w.Queue("jobs", 30)
@@ -91,21 +94,18 @@ func dip(t *testing.T, p *pair, disturb func()) {
 		"cooldownPeriod": "20", "behavior": "scaleDown: {stabilizationWindowSeconds: 60}",
 	})))
 	r := w.Record()
-	w.Steady(r, 15*time.Second, 6)
+	w.awaitRecommendation(6)
 	w.Queue("jobs", 0)
-	w.Steady(r, 15*time.Second, 6)
+	w.Steady(r, 10*time.Second, 6)
 	disturb()
-	w.Steady(r, 15*time.Second, 6)
+	w.Steady(r, 10*time.Second, 6)
 	w.Queue("jobs", 30)
-	w.Steady(r, 45*time.Second, 6)
-	// and without work the window ends
+	w.Steady(r, 15*time.Second, 6)
+	busy := w.awaitRecommendation(6)
 	w.Queue("jobs", 0)
-	empty := time.Now()
-	w.Steady(r, 50*time.Second, 6)
-	// The window begins with the last reading of work, which is a sync of 2 s older than the empty
-	// queue, and on a busy machine more.
-	if at := w.Await(1, time.Minute); at.Sub(empty) < 55*time.Second {
-		t.Errorf("fell %v after the queue was emptied, want the window of 60s", at.Sub(empty))
+	w.Await(0, 2*time.Minute)
+	if h := w.Expect(r, 6, 1, 0); !t.Failed() && h[1].At.Sub(busy) < time.Minute {
+		t.Errorf("scaled down after %v, want the window of 60s first", h[1].At.Sub(busy))
 	}
 }
 

@@ -33,20 +33,29 @@ type twinCase struct {
 // active reports whether a side that reports a value has work to report.
 func (c twinCase) active(value string) bool { return value != failure && value != "0" && !c.idle }
 
+// slots limits how many table cases load the control plane at once.
+var slots = make(chan struct{}, 12)
+
+// takeSlot makes a test parallel and waits for its turn.
+func takeSlot(t *testing.T) {
+	t.Parallel()
+	slots <- struct{}{}
+	t.Cleanup(func() { <-slots })
+}
+
 // testTwins asks KEDA's adapter for what KEDA's own trigger of a type and ours report of
 // every case. Both report the same under the same name and with the same target, and both
 // are active or not; or the table says why not.
 func testTwins(t *testing.T, kind string, cases []twinCase) {
 	t.Helper()
-	side := newKedaSide(t, kind)
 	t.Run("cases", func(t *testing.T) {
 		for _, c := range cases {
 			t.Run(c.name, func(t *testing.T) {
-				t.Parallel()
+				takeSlot(t)
 				if (c.differs == "") != (c.reason == "") || c.differs == c.value {
 					t.Fatalf("a difference has a reason, and nothing else has one: %q, %q", c.differs, c.reason)
 				}
-				w := &twins{kedaSide{t, side.namespace}, c, kind}
+				w := &twins{newKedaSide(t, kind), c, kind}
 				w.apply()
 				w.check()
 			})

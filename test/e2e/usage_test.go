@@ -48,7 +48,7 @@ func testUsageAsKEDA(t *testing.T) {
 	t.Run("cases", func(t *testing.T) {
 		for _, c := range usageCases() {
 			t.Run(c.name, func(t *testing.T) {
-				t.Parallel()
+				takeSlot(t)
 				if (c.differs == 0) != (c.reason == "") {
 					t.Fatalf("a difference has a reason, and nothing else has one: %d, %q", c.differs, c.reason)
 				}
@@ -168,7 +168,7 @@ func (w *usageTwins) settle(theirs, ours int32) {
 			w.Fatalf("after %v KEDA's has %d replicas, want %d, and ours %d, want %d\n%s\n%s",
 				kedaLimit, gotTheirs, theirs, gotOurs, ours, w.hpaConditions("theirs"), w.explanation("ours"))
 		}
-		time.Sleep(200 * time.Millisecond)
+		time.Sleep(time.Second)
 	}
 }
 

@@ -4,9 +4,11 @@ package e2e
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
@@ -108,4 +110,31 @@ func (w *workload) explain() string {
 		fmt.Fprintf(&b, "replica %d: %s %v\n", i, answer, err)
 	}
 	return b.String()
+}
+
+// awaitRecommendation waits for a new decision that recommends n replicas. It returns a time
+// before that decision's sample was read, from which windows and cooldowns can be bounded
+// however long requests are delayed.
+func (w *workload) awaitRecommendation(n int32) time.Time {
+	w.T.Helper()
+	const interval = time.Second
+	start := time.Now()
+	scenario.Eventually(w.T, func() error {
+		for i := range w.pair.Count() {
+			var list struct {
+				Policies []scaling.Explanation `json:"policies"`
+			}
+			body, err := scenario.Get(w.T.Context(), fmt.Sprintf("http://%s/v1/policies/%s/%s", w.pair.HTTPAddr(i), w.Namespace, scenario.Worker))
+			if err != nil || json.Unmarshal([]byte(body), &list) != nil {
+				continue
+			}
+			for _, d := range list.Policies {
+				if d.RecordTime.After(start.Add(2*interval)) && d.Recommended == n {
+					return nil
+				}
+			}
+		}
+		return fmt.Errorf("no new decision recommends %d replicas:\n%s", n, w.explain())
+	})
+	return start
 }

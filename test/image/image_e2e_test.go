@@ -38,7 +38,7 @@ func build(t *testing.T, checkout, platforms string, env ...string) string {
 }
 
 // TestImages: two checkouts of a commit give the same images, and the images are what
-// docs/release.md says: one program, no shell, nobody's but root's to write, and it serves.
+// docs/development/release.md says: one program, no shell, nobody's but root's to write, and it serves.
 func TestImages(t *testing.T) {
 	first, second := checkout(t), checkout(t)
 	architectures := []string{runtime.GOARCH}

@@ -47,8 +47,8 @@ func testForbidden(t *testing.T) {
 		}
 	}
 	defer restore()
-	w.Queue(jobs, 40)
 	w.awaitHPA(scenario.Worker, autoscalingv2.ScalingActive, corev1.ConditionFalse, "FailedGetExternalMetric", "forbidden")
+	w.Queue(jobs, 40)
 	w.Steady(r, 2*hpaSync, 1, 4)
 	restore()
 	w.Await(8, time.Minute)

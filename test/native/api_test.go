@@ -96,7 +96,7 @@ func testNoData(t *testing.T) {
 	w.Await(8, time.Minute)
 	w.Queue(jobs, 10)
 	w.Await(2, time.Minute)
-	w.Queue(jobs, 0)
+	w.Do("SAVE") // so that the queue is not empty after the restart
 	w.Redis.Kill()
 	w.awaitHPA(scenario.Worker, autoscalingv2.ScalingActive, corev1.ConditionFalse, "FailedGetExternalMetric", jobs)
 	for range 10 {

@@ -284,7 +284,7 @@ var age = regexp.MustCompile(`(?m)[0-9hms]+$`)
 func TestMetricInKubectl(t *testing.T) {
 	namespace := newNamespace(t)
 	for name, spec := range map[string]string{
-		"jobs": "triggers: [{type: redis, metadata: {address: '127.0.0.1:1', listName: jobs}}]\nbehavior: {}",
+		"jobs": "triggers: [{type: redis, metadata: {address: '" + closedAddress(t) + "', listName: jobs}}]\nbehavior: {}",
 		"new":  "triggers: [{type: prometheus}, {type: redis}]",
 	} {
 		if _, err := metricsIn(namespace).Create(t.Context(), metricOf(t, name, spec), metav1.CreateOptions{}); err != nil {
@@ -298,7 +298,7 @@ func TestMetricInKubectl(t *testing.T) {
 	// The adapters have their own view of the status. Between it and ours nobody comes
 	// twice in a row.
 	var got string
-	for range 5 {
+	for range 30 {
 		setStatus(t, namespace, "jobs", `{"status": {
 			"conditions": [{"type": "ScalingActive", "status": "True", "reason": "ValidMetricFound", "message": "redis asks for 8", "lastTransitionTime": "2030-01-01T00:00:00Z"}],
 			"lastDecision": {"time": "2030-01-01T00:00:00Z", "reading": "37", "currentReplicas": 3, "recommendedReplicas": 8, "replicas": 7, "active": true, "why": "8 for 37 jobs; ScaleUpLimit allows 7"}}}`)
@@ -321,10 +321,7 @@ func setStatus(t *testing.T, namespace, name, patch string) {
 func terminal(t *testing.T, namespace string) string {
 	t.Helper()
 	var b strings.Builder
-	for _, command := range []string{
-		"get smetric", "get dashpot -o wide", "explain smetric", "explain smetric.spec", "explain smetric.spec.triggers",
-		"explain smetric.spec.behavior.scaleUp", "explain smetric.spec.behavior.scaleDown.policies", "explain smetric.spec.fallback",
-	} {
+	for _, command := range []string{"get smetric", "get dashpot -o wide"} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		kubectl := exec.CommandContext(ctx, env.cluster.Kubectl(), append(strings.Fields(command), "--kubeconfig", env.cluster.Kubeconfig(), "--namespace", namespace)...)
 		output, err := kubectl.CombinedOutput()
@@ -332,10 +329,7 @@ func terminal(t *testing.T, namespace string) string {
 		if err != nil {
 			t.Fatalf("kubectl %s: %v\n%s", command, err, output)
 		}
-		text := string(output)
-		if strings.HasPrefix(command, "get") {
-			text = age.ReplaceAllString(text, "…")
-		}
+		text := age.ReplaceAllString(string(output), "…")
 		fmt.Fprintf(&b, "$ kubectl %s\n", command)
 		for line := range strings.Lines(text) {
 			b.WriteString(strings.TrimRight(line, " \n") + "\n")

@@ -5,6 +5,7 @@ package native_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,18 +16,15 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-// testExamplesApply applies every example for native HPAs to the real API server.
+// testExamplesApply has the API server validate every example for plain HPAs.
 func testExamplesApply(t *testing.T) {
 	directories, err := filepath.Glob("../../examples/native-*")
 	if err != nil || len(directories) == 0 {
 		t.Fatalf("no examples: %v", err)
 	}
 	for _, directory := range directories {
-		w := bareWorkload(t)
-		for file, manifest := range example(t, directory) {
-			if err := env.cluster.Apply(t.Context(), w.Namespace, manifest); err != nil {
-				t.Errorf("%s: %v", file, err)
-			}
+		if err := env.cluster.Validate(t.Context(), directory); err != nil {
+			t.Error(err)
 		}
 	}
 }
@@ -86,13 +84,11 @@ func testExampleRuns(t *testing.T) {
 		}
 	}
 	r := w.Record()
-	for range 37 {
-		if err := client.RPush(t.Context(), "jobs", "job").Err(); err != nil {
-			t.Fatal(err)
-		}
+	if err := client.RPush(t.Context(), "jobs", slices.Repeat([]any{"job"}, 37)...).Err(); err != nil {
+		t.Fatal(err)
 	}
 	w.Await(8, time.Minute)
-	w.Steady(r, 8*time.Second, 1, 8) // a policy's period: what was added within it may go at once
+	w.Steady(r, 15*time.Second, 1, 8) // a policy's period: what was added within it may go at once
 	if err := client.Del(t.Context(), "jobs").Err(); err != nil {
 		t.Fatal(err)
 	}

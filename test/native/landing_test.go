@@ -3,6 +3,7 @@
 package native_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math"
@@ -17,15 +18,15 @@ import (
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
+	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
 // seed makes testLanding repeat a run.
-var seed = flag.Uint64("seed", 0, "seed of the random HPAs; 0 takes one from the clock")
+var seed = flag.Uint64("seed", 0, "seed of the random HPAs; by default 1, or random with E2E_FULL")
 
 const (
-	landings    = 200
 	largest     = 40 // of the counts before and after
-	landingTime = 2 * time.Minute
+	landingTime = 4 * time.Minute
 )
 
 // testLanding: whatever the count, the target and the tolerances, the HPA controller
@@ -34,9 +35,9 @@ const (
 // that is the HPA's own, and where not all pods can be made. Without a decision, where
 // the reading is passed on, it lands where its own formula takes it.
 func testLanding(t *testing.T) {
-	number := *seed
-	if number == 0 {
-		number = uint64(time.Now().UnixNano())
+	landings, number := 60, cmp.Or(*seed, 1)
+	if scenario.Full() {
+		landings, number = 200, cmp.Or(*seed, rand.Uint64())
 	}
 	t.Logf("repeat with -seed %d", number)
 	w := newWorkload(t, 1)
@@ -55,7 +56,7 @@ func testLanding(t *testing.T) {
 		}
 		count.add(l, last[l.name])
 	}
-	count.check(t)
+	count.check(t, landings)
 }
 
 // prepare brings every landing to its count before, and then lets it go. Those that are
@@ -205,7 +206,7 @@ func (c *tally) add(l landing, v verdict) {
 }
 
 // check wants some of everything: else the random HPAs are not what they are meant to be.
-func (c *tally) check(t *testing.T) {
+func (c *tally) check(t *testing.T, landings int) {
 	t.Helper()
 	t.Logf("decided %v, passed on %v; of both, from zero %v, with pods that cannot be made %v", c.decided, c.passed, c.asleep, c.limited)
 	if c.decided[landed] < landings/3 || c.decided[swallowed] == 0 || c.decided[opaque] == 0 ||

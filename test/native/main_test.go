@@ -1,11 +1,8 @@
 //go:build e2e
 
-// Package native_test runs the second door on real parts and without KEDA: the
-// Kubernetes API server and HPA controller, Redis, and two replicas of the adapter
-// behind one address.
-//
-// Scenarios run side by side, each in a namespace of its own with a Redis of its own
-// for its queue. Their waiting is what they test, so they take minutes.
+// Package native_test tests two metrics adapter processes with a real API server, HPA
+// controller and Redis, without KEDA. The scenarios share one control plane and run in
+// parallel, each with its own namespace and queue.
 package native_test
 
 import (
@@ -18,6 +15,7 @@ import (
 
 	"github.com/dashpot-project/dashpot/internal/redistest"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster"
+	"github.com/dashpot-project/dashpot/test/e2e/cluster/podusage"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
@@ -28,6 +26,7 @@ const crds = "../../charts/dashpot/crds/dashpot.dev_stabilizedmetrics.yaml"
 // metrics in a cluster, and so there is one pair of adapters.
 type environment struct {
 	cluster  *cluster.Cluster
+	usage    *podusage.Server
 	program  string // path of the adapter's binary
 	adapters *cluster.Adapters
 	state    *redistest.Server // the adapters' own
@@ -43,6 +42,10 @@ func TestMain(m *testing.M) {
 		}
 		defer state.Close()
 		env = environment{cluster: c, program: filepath.Join(dir, "adapter"), state: state}
+		if env.usage, err = podusage.Serve(ctx, c); err != nil {
+			return 0, err
+		}
+		defer env.usage.Close()
 		env.adapters, err = c.StartAdapters(ctx, cluster.AdapterOptions{
 			Program: env.program, Replicas: 2, CRDs: crds, Args: []string{"--redis-url=" + state.URL()},
 		})
@@ -84,10 +87,12 @@ func TestSync2s(t *testing.T) {
 		"garbage beside a good metric": testGarbage,
 		"JSON and protobuf":            testEncodings,
 		"no data is an error":          testNoData,
-		"status is written in time":    testStatusRate,
+		"status writes are limited":    testStatusRate,
 		"objects made again":           testObjectsMadeAgain,
 		"examples apply":               testExamplesApply,
 		"the Redis example runs":       testExampleRuns,
+		"CPU as a plain HPA":           testBesideNative,
+		"CPU of three Deployments":     testThreeAsOne,
 	})
 }
 
@@ -103,12 +108,13 @@ func TestDisturbed(t *testing.T) {
 }
 
 func TestSync15s(t *testing.T) {
-	runAll(t, 15*time.Second, map[string]func(*testing.T){
-		"0 to 8 to 0":                        testGlide,
-		"a person scales to zero":            testZeroByHand,
-		"the HPA forgets its zero":           testConditionLost,
-		"200 random HPAs land where decided": testLanding,
-	})
+	scenarios := map[string]func(*testing.T){"random HPAs land where decided": testLanding}
+	if scenario.Full() {
+		scenarios["0 to 8 to 0"] = testGlide
+		scenarios["a person scales to zero"] = testZeroByHand
+		scenarios["the HPA forgets its zero"] = testConditionLost
+	}
+	runAll(t, 15*time.Second, scenarios)
 }
 
 func runAll(t *testing.T, sync time.Duration, scenarios map[string]func(*testing.T)) {

@@ -26,9 +26,9 @@ const (
 // 0 by a policy and a cooldown, and up again.
 func testGlide(t *testing.T) {
 	w := newWorkload(t, 1)
-	r, empty := w.glide(func() {})
+	r := w.glide(func() {})
 	down := r.History()
-	w.checkCooldown(empty, down[len(down)-2].At, down[len(down)-1].At)
+	w.checkCooldown(down)
 	w.Queue(jobs, 37)
 	w.Await(8, time.Minute)
 	w.Expect(r, append(down.Replicas(), 8)...)
@@ -53,8 +53,8 @@ func testGlideDisturbed(t *testing.T) {
 }
 
 // glide goes from 0 to 8 and back to 0, and is disturbed half way down. It returns
-// the record of it, and when the queue was emptied.
-func (w *workload) glide(disturb func()) (r *cluster.Recorder, empty time.Time) {
+// the recorded counts.
+func (w *workload) glide(disturb func()) *cluster.Recorder {
 	w.T.Helper()
 	pods, down := 2, []int32{6, 4, 2, 1, 0}
 	if hpaSync > 2*time.Second { // each step may take two syncs: fewer and larger ones
@@ -66,36 +66,27 @@ func (w *workload) glide(disturb func()) (r *cluster.Recorder, empty time.Time) 
 	w.Await(0, 2*time.Minute)
 	w.apply(metric{name: jobs, cooldown: gliding, up: jumpUp, down: policy})
 
-	r = w.Record()
+	r := w.Record()
 	w.Queue(jobs, 37)
 	w.Await(8, time.Minute)
 	// As in every HPA, pods that were added within a policy's period may go at once.
 	w.Steady(r, max(3*hpaSync, ratePeriod+time.Second), 0, 8)
 
-	empty = time.Now()
+	empty := time.Now()
 	w.Queue(jobs, 0)
 	w.Await(4, 3*time.Minute)
 	disturb()
 	w.Await(0, 5*time.Minute)
-	checkSteps(w.T, w.Expect(r, append([]int32{0, 8}, down...)...)[1:])
-	return r, empty
-}
-
-// checkSteps checks that steps down are a period apart, the last excepted, which the
-// cooldown decides.
-func checkSteps(t *testing.T, down cluster.History) {
-	t.Helper()
-	for i := 2; i+1 < len(down); i++ {
-		if apart := down[i].At.Sub(down[i-1].At); apart < ratePeriod-500*time.Millisecond {
-			t.Errorf("%d follows %d after %v, want %v at least", down[i].Replicas, down[i-1].Replicas, apart, ratePeriod)
-		}
+	h := w.Expect(r, append([]int32{0, 8}, down...)...)
+	if w.T.Failed() {
+		w.T.FailNow()
 	}
+	scenario.CheckRate(w.T, h[2:len(h)-1], empty, ratePeriod, hpaSync)
+	return r
 }
 
-// checkCooldown checks that the cooldown began when there was work last, and that zero
-// did not come before it was over. How long after depends on the next sync and on the
-// machine: it is printed.
-func (w *workload) checkCooldown(empty, one, zero time.Time) {
+// checkCooldown checks that the cooldown began while 8 replicas ran and ended before zero.
+func (w *workload) checkCooldown(h cluster.History) {
 	w.T.Helper()
 	var last scaling.Explanation
 	for _, d := range w.decisions(jobs) {
@@ -106,21 +97,13 @@ func (w *workload) checkCooldown(empty, one, zero time.Time) {
 	if last.Cooldown == nil {
 		w.T.Fatalf("no cooldown in the decision at zero\n%s", w.Explain())
 	}
-	// Work is last seen at the last sync before, which a busy machine may have delayed.
-	const interval, rounding = time.Second, 100 * time.Millisecond
 	from := last.Cooldown.LastActive
-	if from.Before(empty.Add(-3*hpaSync-interval)) || from.After(empty.Add(rounding)) {
-		w.T.Errorf("the cooldown counts from %v, but the queue was emptied at %v", from, empty)
+	if from.Before(h[1].At) || from.After(h[2].At) {
+		w.T.Errorf("the cooldown counts from %v, want between %v and %v", from, h[1].At, h[2].At)
 	}
-	over := from.Add(gliding * time.Second)
-	if zero.Before(over) {
-		w.T.Errorf("zero %v before the cooldown was over", over.Sub(zero))
+	if idle := h[len(h)-1].At.Sub(from); idle < gliding*time.Second {
+		w.T.Errorf("0 replicas after %v, want the cooldown of %ds first", idle, gliding)
 	}
-	if one.After(over) {
-		over = one
-	}
-	w.T.Logf("zero %.1f s after the last work and %.1f s after it was due, cooldown %d s",
-		zero.Sub(from).Seconds(), zero.Sub(over).Seconds(), gliding)
 }
 
 // killBoth kills both adapters at once and starts them again a second later.

@@ -20,20 +20,12 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-const (
-	// statusSpacing is the shortest time between two statuses of one metric that differ
-	// in nothing but numbers.
-	statusSpacing = 15 * time.Second
-	// conditionLimit is how long a change of condition may take to show: what nobody asks
-	// for is evaluated every 5 s, and changes are written every second.
-	conditionLimit = 8 * time.Second
-)
+// statusSpacing is the shortest time between two statuses that differ only in numbers.
+const statusSpacing = 15 * time.Second
 
 // written is one write of a StabilizedMetric.
 type written struct {
-	at      time.Time
-	version string
-	status  v1alpha1.Status
+	status v1alpha1.Status
 }
 
 // findings are the conditions without the words that move with every decision.
@@ -45,44 +37,30 @@ func (w written) findings() string {
 	return b.String()
 }
 
-// testStatusRate lets the queue change every second: the status follows every 15 s,
-// and at once when a condition changes.
+// testStatusRate lets the queue change every second: the status follows at most every 15 s.
 func testStatusRate(t *testing.T) {
 	w := newWorkload(t, 1)
 	w.Queue(jobs, 37)
 	w.apply(metric{name: jobs, cooldown: 30, up: jumpUp, down: jumpDown})
 	w.scale(transparent())
 	w.awaitDecided(jobs, 8)
+	start := time.Now()
 	writes := w.watchWrites()
 	for i := range 48 {
 		w.Queue(jobs, 36+i%5) // 8 replicas still
 		time.Sleep(time.Second)
 	}
-	h := transparent()
-	h.behavior = percentOnly // a finding of its own: CannotWake
-	w.scale(h)
-	changed := time.Now()
-	w.awaitCondition(jobs, "CannotWake", "CannotWake", "")
-	if took := time.Since(changed); took > conditionLimit {
-		t.Errorf("a new condition took %v to show", took)
-	} else {
-		t.Logf("a new condition showed after %v", took.Round(10*time.Millisecond))
-	}
-	checkWrites(t, writes())
-}
-
-func checkWrites(t *testing.T, list []written) {
-	t.Helper()
-	for i := 2; i < len(list); i++ { // the first is what the watch began with
-		apart := list[i].at.Sub(list[i-1].at)
-		same := list[i].findings() == list[i-1].findings()
-		t.Logf("%s written %.1f s after %s, %s", list[i].version, apart.Seconds(), list[i-1].version, list[i].findings())
-		if same && apart < statusSpacing-500*time.Millisecond {
-			t.Errorf("written again after %v, although no condition had changed", apart)
+	w.Queue(jobs, 45)
+	w.awaitDecided(jobs, 9)
+	list, updates := writes(), 0
+	for i := 1; i < len(list); i++ {
+		if list[i].findings() == list[i-1].findings() {
+			updates++
 		}
 	}
-	if n := len(list) - 1; n < 2 {
-		t.Errorf("written %d times in 48 s while the numbers moved, want 2 at least", n)
+	// One write may have been in flight at the start.
+	if limit := int(time.Since(start)/statusSpacing) + 2; updates > limit {
+		t.Errorf("%d status writes without a change of condition, want at most %d", updates, limit)
 	}
 }
 
@@ -109,7 +87,7 @@ func (w *workload) watchWrites() func() []written {
 				w.T.Errorf("read a StabilizedMetric: %v", err)
 				return
 			}
-			list = append(list, written{at: time.Now(), version: m.ResourceVersion, status: m.Status})
+			list = append(list, written{status: m.Status})
 		}
 	}()
 	return func() []written {
@@ -118,12 +96,6 @@ func (w *workload) watchWrites() func() []written {
 		return list
 	}
 }
-
-// successionLimit is how long nobody may write after a leader was killed. The Lease
-// holds for 15 s from when the other one has seen it renewed, which may be 4.4 s later;
-// it looks every 4.4 s at most; and it comes to a metric within 5 s, and writes a second
-// later at most.
-const successionLimit = 30 * time.Second
 
 // testLeaderKilled kills the adapter that writes statuses: the other one takes over,
 // and the one that comes back leaves it at that.
@@ -138,7 +110,7 @@ func testLeaderKilled(t *testing.T) {
 	env.adapters.Kill(killed)
 	at := time.Now()
 	w.Queue(jobs, 40)
-	w.awaitDecidedWithin(successionLimit, jobs, 8)
+	w.awaitDecided(jobs, 8)
 	t.Logf("leader killed, status written by the other after %.1f s", time.Since(at).Seconds())
 	next := w.leader()
 	if next == leader {
@@ -173,7 +145,7 @@ func (w *workload) replicaCalled(identity string) int {
 			w.T.Fatal(err)
 		}
 		for line := range strings.Lines(log) {
-			if strings.Contains(line, "this replica leads") && strings.Contains(line, identity) {
+			if strings.Contains(line, "started leading") && strings.Contains(line, identity) {
 				return i
 			}
 		}

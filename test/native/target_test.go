@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/dashpot-project/dashpot/internal/prometest"
+	"github.com/dashpot-project/dashpot/internal/redistest/child"
 	"github.com/dashpot-project/dashpot/pkg/apis/v1alpha1"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
@@ -70,8 +71,14 @@ func testUnknownMetric(t *testing.T) {
 	w.Expect(r, 3, 8)
 }
 
-// closed is an address that nobody listens at.
-const closed = "127.0.0.1:1"
+// closedAddress returns a reserved address that refuses connections.
+func closedAddress(t *testing.T) string {
+	port, err := child.FreePort()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("127.0.0.1:%d", port)
+}
 
 // garbage is a StabilizedMetric that the API server takes and that comes to nothing.
 type garbage struct {
@@ -83,7 +90,7 @@ type garbage struct {
 	condition, why string
 }
 
-func garbageOf(redis, prometheus string) []garbage {
+func garbageOf(redis, prometheus, closed string) []garbage {
 	list := func(key, value string) map[string]any {
 		return trigger("redis", map[string]string{"address": redis, "listName": jobs, "listLength": "5", key: value})
 	}
@@ -131,7 +138,7 @@ func testGarbage(t *testing.T) {
 	w.scale(transparent())
 	r := w.Record()
 	w.Await(4, time.Minute)
-	all := garbageOf(w.Redis.Addr(), prometest.Start(t).URL())
+	all := garbageOf(w.Redis.Addr(), prometest.Start(t).URL(), closedAddress(t))
 	for _, g := range all {
 		w.applyGarbage(g)
 	}
@@ -144,7 +151,7 @@ func testGarbage(t *testing.T) {
 	w.Await(12, time.Minute)
 	w.Steady(r, 2*hpaSync, 1, 4, 8, 12)
 	for _, g := range all {
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), scenario.Timeout)
 		if _, err := env.cluster.WaitReplicas(ctx, w.Namespace, g.name, 2); err != nil {
 			t.Errorf("not held: %v", err)
 		}
@@ -182,7 +189,7 @@ func (w *workload) checkGarbage(g garbage) {
 	} else {
 		w.awaitHPA(g.name, autoscalingv2.ScalingActive, corev1.ConditionFalse, "FailedGetExternalMetric", g.why)
 	}
-	w.until(statusLimit, func() string {
+	w.until(scenario.Timeout, func() string {
 		status := w.status(g.name)
 		ready, c := meta.FindStatusCondition(status.Conditions, "Ready"), meta.FindStatusCondition(status.Conditions, g.condition)
 		if ready != nil && (ready.Status == metav1.ConditionFalse) == (g.condition == "Ready") &&

@@ -150,15 +150,11 @@ func (w *workload) status(name string) v1alpha1.Status {
 	return m.Status
 }
 
-// statusLimit is how long a change of condition may take to show: what is not asked
-// for is looked at every 15 s at the latest.
-const statusLimit = 20 * time.Second
-
 // awaitCondition waits until a StabilizedMetric has a condition that is true, with a
 // reason and a text in its message.
 func (w *workload) awaitCondition(name, kind, reason, text string) {
 	w.T.Helper()
-	w.until(statusLimit, func() string {
+	w.until(scenario.Timeout, func() string {
 		status := w.status(name)
 		found := slices.ContainsFunc(status.Conditions, func(c metav1.Condition) bool {
 			return c.Type == kind && c.Reason == reason && c.Status == metav1.ConditionTrue && strings.Contains(c.Message, text)
@@ -173,7 +169,7 @@ func (w *workload) awaitCondition(name, kind, reason, text string) {
 // awaitNoCondition waits until a condition is gone or false.
 func (w *workload) awaitNoCondition(name, kind string) {
 	w.T.Helper()
-	w.until(statusLimit, func() string {
+	w.until(scenario.Timeout, func() string {
 		status := w.status(name)
 		if slices.ContainsFunc(status.Conditions, func(c metav1.Condition) bool {
 			return c.Type == kind && c.Status == metav1.ConditionTrue
@@ -187,12 +183,7 @@ func (w *workload) awaitNoCondition(name, kind string) {
 // awaitDecided waits until the status of a StabilizedMetric shows a decided count.
 func (w *workload) awaitDecided(name string, replicas int32) {
 	w.T.Helper()
-	w.awaitDecidedWithin(statusLimit, name, replicas)
-}
-
-func (w *workload) awaitDecidedWithin(limit time.Duration, name string, replicas int32) {
-	w.T.Helper()
-	w.until(limit, func() string {
+	w.until(scenario.Timeout, func() string {
 		last := w.status(name).LastDecision
 		if last != nil && last.Replicas != nil && *last.Replicas == replicas {
 			return ""
@@ -204,7 +195,7 @@ func (w *workload) awaitDecidedWithin(limit time.Duration, name string, replicas
 // awaitEvent waits for an Event about a StabilizedMetric that contains a text.
 func (w *workload) awaitEvent(name, text string) {
 	w.T.Helper()
-	w.until(statusLimit, func() string {
+	w.until(scenario.Timeout, func() string {
 		events, err := env.cluster.Events(w.T.Context(), w.Namespace, v1alpha1.Kind, name)
 		if err != nil {
 			return err.Error()
@@ -233,7 +224,7 @@ func (w *workload) hpaNow(name string) *autoscalingv2.HorizontalPodAutoscaler {
 // awaitHPA waits until an HPA has a condition of a status, with a text in its message.
 func (w *workload) awaitHPA(name string, kind autoscalingv2.HorizontalPodAutoscalerConditionType, is corev1.ConditionStatus, reason, text string) {
 	w.T.Helper()
-	w.until(time.Minute, func() string {
+	w.until(scenario.Timeout, func() string {
 		h := w.hpaNow(name)
 		for _, c := range h.Status.Conditions {
 			if c.Type == kind && c.Status == is && c.Reason == reason && strings.Contains(c.Message, text) {
@@ -250,7 +241,7 @@ func (w *workload) until(limit time.Duration, check func() string) {
 	deadline := time.Now().Add(limit)
 	complaint := check()
 	for ; complaint != "" && time.Now().Before(deadline); complaint = check() {
-		time.Sleep(200 * time.Millisecond)
+		time.Sleep(500 * time.Millisecond)
 	}
 	if complaint != "" {
 		w.T.Fatalf("after %v: %s", limit, complaint)

@@ -110,13 +110,13 @@ func loseCondition(t *testing.T, lose func(hpaConditions) hpaConditions) {
 // condition, for the HPA of a workload.
 func documentedCure(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/native.md")
+	text, err := os.ReadFile("../../docs/concepts/scale-to-zero.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	command := regexp.MustCompile("(?m)^```sh\n(kubectl patch hpa )\\S+( [^`]*--subresource=status [^`]*)```$").FindSubmatch(text)
 	if command == nil {
-		t.Fatal("docs/native.md has no command that patches an HPA's status")
+		t.Fatal("docs/concepts/scale-to-zero.md has no command that patches an HPA's status")
 	}
 	return string(command[1]) + scenario.Worker + string(command[2])
 }

@@ -21,7 +21,7 @@ const (
 	// to zero, with both cooldowns: two minutes on a quiet machine.
 	patience = 8 * time.Minute
 	// askAgain is the time between two questions.
-	askAgain = time.Second
+	askAgain = 2 * time.Second
 )
 
 // TestFollow does what the pages say, each in a checkout and a cluster of its own: they mostly

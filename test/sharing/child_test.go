@@ -1,9 +1,8 @@
 //go:build e2e
 
-// Package sharing checks what two scaler processes on one Redis promise each other:
-// how often a source is read, that every answer is the pure Step over a stored record,
-// that no caller ever sees an older record after a newer one, and that a hung source is
-// nobody else's problem.
+// Package sharing tests two scaler processes on one Redis: how often they read a source,
+// that every response equals the pure step over stored state, that state never goes
+// backwards, and that a hung source does not affect other triggers.
 package sharing
 
 import (

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/exec"
 	"strings"
 	"text/template"
 
@@ -89,4 +90,14 @@ func (c *Cluster) clientFor(namespace string, object *unstructured.Unstructured)
 		object.SetNamespace(namespace)
 	}
 	return resource.Namespace(object.GetNamespace()), nil
+}
+
+// Validate has the API server check the manifests in a file or directory without storing them.
+func (c *Cluster) Validate(ctx context.Context, path string) error {
+	out, err := exec.CommandContext(ctx, c.Kubectl(), "--kubeconfig="+c.Kubeconfig(), "--cache-dir="+c.dir,
+		"apply", "--server-side", "--dry-run=server", "--filename="+path).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("validate %s: %w\n%s", path, err, out)
+	}
+	return nil
 }

@@ -25,7 +25,7 @@ import (
 
 // startTimeout bounds the start of one process; a loaded machine with two
 // cores needs a good part of it.
-const startTimeout = 2 * time.Minute
+const startTimeout = 5 * time.Minute
 
 // Options are what a scenario may choose.
 type Options struct {

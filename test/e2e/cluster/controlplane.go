@@ -139,7 +139,7 @@ func (c *Cluster) controllerManagerArgs() []string {
 		"--controllers=*,-node-lifecycle-controller",
 		"--horizontal-pod-autoscaler-sync-period=" + c.options.HPASync.String(),
 		// Hundreds of HPAs, and thousands of their pods, must not wait for each other.
-		"--kube-api-qps=500", "--kube-api-burst=1000",
+		"--kube-api-qps=500", "--kube-api-burst=1000", "--concurrent-horizontal-pod-autoscaler-syncs=20",
 	}
 }
 

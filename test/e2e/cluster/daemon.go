@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	pollPeriod = 50 * time.Millisecond
+	pollPeriod = 200 * time.Millisecond
 	tailBytes  = 3000
 )
 

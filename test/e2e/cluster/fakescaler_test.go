@@ -11,13 +11,8 @@ import (
 	"google.golang.org/grpc"
 )
 
-const (
-	// fakeScalerCommand, as the first argument, makes this test binary a
-	// scaler.
-	fakeScalerCommand = "fake-scaler"
-	// fakeScalerValue is the value it serves, against a target of 1.
-	fakeScalerValue = 3
-)
+// fakeScalerCommand, as the first argument, makes this test binary a scaler.
+const fakeScalerCommand = "fake-scaler"
 
 // fakeScaler serves a constant and counts how often it was asked.
 type fakeScaler struct {
@@ -46,16 +41,4 @@ func runFakeScaler(grpcAddr, httpAddr string) error {
 func (s *fakeScaler) IsActive(context.Context, *pb.ScaledObjectRef) (*pb.IsActiveResponse, error) {
 	s.calls.Add(1)
 	return &pb.IsActiveResponse{Result: true}, nil
-}
-
-func (s *fakeScaler) GetMetricSpec(context.Context, *pb.ScaledObjectRef) (*pb.GetMetricSpecResponse, error) {
-	return &pb.GetMetricSpecResponse{
-		MetricSpecs: []*pb.MetricSpec{{MetricName: "fake", TargetSizeFloat: 1}},
-	}, nil
-}
-
-func (s *fakeScaler) GetMetrics(context.Context, *pb.GetMetricsRequest) (*pb.GetMetricsResponse, error) {
-	return &pb.GetMetricsResponse{
-		MetricValues: []*pb.MetricValue{{MetricName: "fake", MetricValueFloat: fakeScalerValue}},
-	}, nil
 }

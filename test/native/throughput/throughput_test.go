@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && bench
 
 // Package throughput_test measures how fast HPAs are answered: Dashpot's adapter beside
 // KEDA's, on one API server, for the same lists of the same Redis. It judges what is

@@ -227,7 +227,7 @@ func (s *Server) KeepReadiness(ctx context.Context, namespace string) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(100 * time.Millisecond):
+		case <-time.After(300 * time.Millisecond):
 		}
 	}
 }

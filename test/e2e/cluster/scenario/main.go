@@ -12,6 +12,9 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster"
 )
 
+// Full reports whether the slow variants run too, as in `make e2e-full`.
+func Full() bool { return os.Getenv("E2E_FULL") != "" }
+
 // Main is the TestMain of tests on a cluster. It builds programs of cmd into a temporary
 // directory, starts a cluster, whose logs and data stay in the directory that E2E_DIR names,
 // and calls run, which makes what the tests need and runs them. It does not return.
@@ -33,7 +36,7 @@ func onCluster(ctx context.Context, o cluster.Options, programs []string, run fu
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	for _, program := range programs {
-		build := exec.CommandContext(ctx, "go", "build", "-o", filepath.Join(dir, program), "github.com/dashpot-project/dashpot/cmd/"+program)
+		build := exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-o", filepath.Join(dir, program), "github.com/dashpot-project/dashpot/cmd/"+program)
 		if out, err := build.CombinedOutput(); err != nil {
 			return 0, fmt.Errorf("build the %s: %w\n%s", program, err, out)
 		}

@@ -58,7 +58,7 @@ func New(t *testing.T, c *cluster.Cluster, replicas int32) *Workload {
 		t.Fatal(err)
 	}
 	w := &Workload{T: t, Cluster: c, Namespace: namespace, Redis: redistest.Start(t), Explain: func() string { return "" }}
-	w.client = redis.NewClient(&redis.Options{Addr: w.Redis.Addr()})
+	w.client = redis.NewClient(&redis.Options{Addr: w.Redis.Addr(), ReadTimeout: Timeout})
 	t.Cleanup(func() { _ = w.client.Close() })
 	return w
 }
@@ -90,10 +90,18 @@ func (w *Workload) Scale(n int32) {
 	}
 }
 
-// Await waits until the Deployment has n replicas.
+// Do sends a command to the queue's Redis.
+func (w *Workload) Do(command ...any) {
+	w.T.Helper()
+	if err := w.client.Do(w.T.Context(), command...).Err(); err != nil {
+		w.T.Fatal(err)
+	}
+}
+
+// Await waits until the Deployment has n replicas, for the limit plus [Timeout].
 func (w *Workload) Await(n int32, limit time.Duration) time.Time {
 	w.T.Helper()
-	ctx, cancel := context.WithTimeout(w.T.Context(), limit)
+	ctx, cancel := context.WithTimeout(w.T.Context(), limit+Timeout)
 	defer cancel()
 	at, err := w.Cluster.WaitReplicas(ctx, w.Namespace, Worker, n)
 	if err != nil {
@@ -118,7 +126,7 @@ func (w *Workload) Record() *cluster.Recorder {
 func (w *Workload) Expect(r *cluster.Recorder, want ...int32) cluster.History {
 	w.T.Helper()
 	history := r.History()
-	for tries := 0; tries < 20 && len(history) < len(want); tries++ {
+	for tries := 0; tries < 300 && len(history) < len(want); tries++ {
 		time.Sleep(100 * time.Millisecond)
 		history = r.History()
 	}

@@ -1,7 +1,6 @@
-// Command cluster starts the control plane of the end-to-end tests with two
-// replicas of Dashpot and keeps it until it is interrupted, to try things by
-// hand: it is what the quickstarts in docs run on. A file of shell variables
-// says where everything is.
+// Command cluster runs the local sandbox of the quickstarts until it is interrupted: a
+// Kubernetes control plane, Redis and two Dashpot processes. It writes their addresses to a
+// file of shell variables.
 package main
 
 import (
@@ -19,11 +18,12 @@ import (
 func main() {
 	redis.SetLogger(silent{})
 	var o options
-	pflag.BoolVar(&o.withoutKEDA, "without-keda", false, "leave KEDA out, and run Dashpot's adapter in the place of its scaler")
-	pflag.IntVar(&o.replicas, "replicas", 2, "replicas of the scaler or the adapter")
-	pflag.DurationVar(&o.hpaSync, "hpa-sync", 15*time.Second, "period of the HPA controller; Kubernetes' default is 15s")
-	pflag.StringVar(&o.dir, "dir", "", "directory for logs and data, which is kept; by default a temporary one")
-	pflag.StringVar(&o.env, "env", "bin/cluster.env", "file to write, which tells a shell of the cluster and is removed at the end")
+	pflag.BoolVar(&o.withoutKEDA, "without-keda", false, "run Dashpot's metrics adapter instead of KEDA and the scaler")
+	pflag.IntVar(&o.replicas, "replicas", 2, "number of Dashpot processes")
+	pflag.DurationVar(&o.hpaSync, "hpa-sync", 15*time.Second, "sync period of the HPA controller")
+	pflag.StringVar(&o.dir, "dir", "", "keep logs and data in this directory instead of a temporary one")
+	pflag.StringVar(&o.env, "env", "bin/cluster.env", "file to write shell variables to; removed on exit")
+	pflag.BoolVar(&o.buildOnly, "build-only", false, "build and cache the control plane, then exit")
 	pflag.Parse()
 	o.args = pflag.Args()
 

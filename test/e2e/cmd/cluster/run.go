@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/internal/redistest"
+	"github.com/dashpot-project/dashpot/test/e2e/binaries"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster"
 )
 
@@ -20,6 +21,7 @@ const crds = "charts/dashpot/crds/dashpot.dev_stabilizedmetrics.yaml"
 var podsManifest string
 
 type options struct {
+	buildOnly   bool
 	withoutKEDA bool
 	replicas    int
 	hpaSync     time.Duration
@@ -29,8 +31,12 @@ type options struct {
 }
 
 func run(ctx context.Context, o options) error {
+	if o.buildOnly {
+		_, err := binaries.Ensure(ctx, logf)
+		return err
+	}
 	if _, err := os.Stat(o.env); err == nil {
-		return fmt.Errorf("%s is there, so a cluster is running in this directory: end it first, or remove the file if there is none", o.env)
+		return fmt.Errorf("%s exists: stop the cluster that runs in this directory, or delete the file if none does", o.env)
 	}
 	clients, err := os.MkdirTemp("", "dashpot-clients-")
 	if err != nil {
@@ -114,7 +120,7 @@ func build(ctx context.Context, program string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find bin: %w", err)
 	}
-	command := exec.CommandContext(ctx, "go", "build", "-o", path, "github.com/dashpot-project/dashpot/cmd/"+program)
+	command := exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-o", path, "github.com/dashpot-project/dashpot/cmd/"+program)
 	if output, err := command.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build the %s: %w\n%s", program, err, output)
 	}

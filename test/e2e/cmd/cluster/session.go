@@ -33,7 +33,7 @@ func (s *session) link(dir string) error {
 	}
 	for name, target := range map[string]string{"kubectl": s.cluster.Kubectl(), "redis-cli": redis} {
 		if err := os.Symlink(target, filepath.Join(s.bin, name)); err != nil {
-			return fmt.Errorf("make a name for a client: %w", err)
+			return fmt.Errorf("link a client: %w", err)
 		}
 	}
 	return nil
@@ -65,10 +65,10 @@ func (s *session) writeEnv() error {
 	}
 	temporary := s.env + ".new"
 	if err := os.WriteFile(temporary, []byte(text.String()), 0o600); err != nil {
-		return fmt.Errorf("tell shells of the cluster: %w", err)
+		return fmt.Errorf("write the environment file: %w", err)
 	}
 	if err := os.Rename(temporary, s.env); err != nil {
-		return fmt.Errorf("tell shells of the cluster: %w", err)
+		return fmt.Errorf("write the environment file: %w", err)
 	}
 	return nil
 }
@@ -77,13 +77,13 @@ func (s *session) writeEnv() error {
 func (s *session) String() string {
 	var text strings.Builder
 	for i := range s.replicas.Count() {
-		fmt.Fprintf(&text, "replica %d   http://%s\n", i, s.replicas.HTTPAddr(i))
+		fmt.Fprintf(&text, "Dashpot %d   http://%s\n", i, s.replicas.HTTPAddr(i))
 	}
 	fmt.Fprintf(&text, "logs        %s\n", s.cluster.LogDir())
-	page := "docs/quickstart-keda.md"
+	page := "docs/getting-started/quickstart-keda.md"
 	if s.scalerAddress == "" {
-		page = "docs/quickstart-native.md"
+		page = "docs/getting-started/quickstart-native.md"
 	}
-	fmt.Fprintf(&text, "\nIn another terminal, in this directory:\n\n  . %s\n\nWhat to try: %s. Ctrl-C ends everything.\n", s.env, page)
+	fmt.Fprintf(&text, "\nIn another terminal, in this directory:\n\n  . %s\n\nNext steps: %s. Press Ctrl-C to stop the cluster.\n", s.env, page)
 	return text.String()
 }

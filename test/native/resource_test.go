@@ -1,6 +1,6 @@
 //go:build e2e
 
-package resource_test
+package native_test
 
 import (
 	"context"
@@ -13,24 +13,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/dashpot-project/dashpot/pkg/apis/v1alpha1"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/podusage"
-	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-var stabilizedMetrics = v1alpha1.GroupVersion.WithResource(v1alpha1.Resource)
-
-func TestResource(t *testing.T) {
-	scenario.Together(t, map[string]func(*testing.T){
-		"beside a native CPU HPA":  testBesideNative,
-		"three Deployments as one": testThreeAsOne,
-	})
-}
-
-// namespace makes one, whose pods are as ready as their loads say.
-func namespace(t *testing.T) string {
+// usageNamespace makes a namespace whose pods are as ready as their loads say.
+func usageNamespace(t *testing.T) string {
 	t.Helper()
 	name, err := env.cluster.CreateNamespace(t.Context(), "resource")
 	if err != nil {
@@ -48,14 +37,14 @@ func namespace(t *testing.T) string {
 	return name
 }
 
-func apply(t *testing.T, namespace, manifest string, data any) {
+func applyTemplate(t *testing.T, namespace, manifest string, data any) {
 	t.Helper()
 	if err := env.cluster.ApplyTemplate(t.Context(), namespace, manifest, data); err != nil {
 		t.Fatal(err)
 	}
 }
 
-const deployment = `
+const cpuDeployment = `
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: {{.Name}}}
@@ -76,7 +65,7 @@ const jumps = `behavior:
     scaleDown: {stabilizationWindowSeconds: 0, policies: [{type: Pods, value: 1000, periodSeconds: 1}]}
 `
 
-const native = `
+const cpuHPA = `
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: {{.Name}}}
@@ -89,7 +78,7 @@ spec:
     resource: {name: cpu, target: {type: Utilization, averageUtilization: 50}}
   ` + jumps
 
-const ours = `
+const cpuMetric = `
 apiVersion: dashpot.dev/v1alpha1
 kind: StabilizedMetric
 metadata: {name: {{.Name}}}
@@ -115,7 +104,7 @@ spec:
   {{.Transparent}}
 `
 
-// ourHPA are the data of the template ours.
+// ourHPA are the data of the template cpuMetric.
 func ourHPA(name, more string) map[string]string {
 	return map[string]string{"Name": name, "More": more, "Transparent": strings.ReplaceAll(scaling.TransparentBehavior, "\n", "\n  ")}
 }
@@ -124,15 +113,15 @@ func ourHPA(name, more string) map[string]string {
 // one by itself and the other by what Dashpot tells it. Each pod requests 100m, of which it
 // is to use 50m.
 func testBesideNative(t *testing.T) {
-	ns := namespace(t)
+	ns := usageNamespace(t)
 	both := []string{"native", "ours"}
 	for _, name := range both {
 		env.usage.Set(ns, name, podusage.Load{CPU: 100})
-		apply(t, ns, deployment, map[string]any{"Name": name, "Replicas": 2})
+		applyTemplate(t, ns, cpuDeployment, map[string]any{"Name": name, "Replicas": 2})
 	}
 	settle(t, ns, map[string]int32{"native": 2, "ours": 2})
-	apply(t, ns, native, map[string]any{"Name": "native"})
-	apply(t, ns, ours, ourHPA("ours", ""))
+	applyTemplate(t, ns, cpuHPA, map[string]any{"Name": "native"})
+	applyTemplate(t, ns, cpuMetric, ourHPA("ours", ""))
 	steps := []struct {
 		podusage.Load
 		want int32
@@ -164,16 +153,16 @@ func testBesideNative(t *testing.T) {
 // of 0.1, and 7 would use 43 %, 0.86 times. (With twice the load 11 pods would be as right
 // as 12: 1.09 times.)
 func testThreeAsOne(t *testing.T) {
-	ns := namespace(t)
+	ns := usageNamespace(t)
 	start, want := map[string]int32{}, map[string]int32{}
 	for name, milli := range map[string]int64{"a": 260, "b": 20, "c": 20} {
 		start[name], want[name] = 1, 2
 		env.usage.Set(ns, name, podusage.Load{CPU: milli})
-		apply(t, ns, deployment, map[string]any{"Name": name, "Replicas": 1})
+		applyTemplate(t, ns, cpuDeployment, map[string]any{"Name": name, "Replicas": 1})
 	}
 	settle(t, ns, start)
 	for name := range want {
-		apply(t, ns, ours, ourHPA(name, `, podSelector: "part-of=shop", podsPerReplica: "3"`))
+		applyTemplate(t, ns, cpuMetric, ourHPA(name, `, podSelector: "part-of=shop", podsPerReplica: "3"`))
 	}
 	settle(t, ns, want)
 }
@@ -195,7 +184,7 @@ func settle(t *testing.T, namespace string, want map[string]int32) {
 		if time.Now().After(deadline) {
 			t.Fatalf("after %v: got %v, want %v\n%s", limit, got, want, explain(t, namespace))
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(500 * time.Millisecond)
 	}
 }
 
