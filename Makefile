@@ -1,103 +1,132 @@
-# Everything that CI does, a checkout does too, with Go, git, make and a C compiler.
+# Needs Go, git and make. The race detector of `make test` also needs a C compiler.
 
 GO ?= go
+
+# One set of flags everywhere: each other set compiles the Kubernetes libraries again.
+# `make lint` runs vet.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
+export CGO_ENABLED = 0
+export GOGC = 400
+# Third-party programs compile faster without inlining and debug information.
+# test/e2e/binaries uses the same flags.
+QUICK := '-gcflags=all=-l -dwarf=false' -gcflags=std=
+
+TOOLS := $(CURDIR)/bin/tools
+MODULES := . test/conformance test/chart test/chart/crds tools tools/release
+LINT := $(TOOLS)/golangci-lint run --build-tags e2e,bench
+
 FUZZTIME ?= 60s
-# Building the control plane for the first time takes most of this.
+BENCH ?= .
+SUITES ?= e2e native quickstart coexistence sharing image
+# Includes the first build of the control plane.
 E2E_TIMEOUT ?= 90m
-# What one run of conformance compares. Two cores do about 110,000 calculations or 20,000
-# reconciles a second, Kubernetes' code and ours together.
+E2E = $(GO) test -tags e2e -count 1 -parallel 256 -timeout $(E2E_TIMEOUT)
 CALCULATIONS ?= 20000000
 RECONCILES ?= 10000000
-# Whether what encode calls unreachable is tried with every value or with the two ends.
+# Check an unreachable replica count with every metric value (full) or the extremes (ends).
 ENCODE ?= full
-LINT := $(GO) tool -modfile=tools/go.mod golangci-lint
-RELEASE := $(GO) tool -modfile=tools/release/go.mod
-# Where govulncheck reads advisories; file:///DIR is a copy.
+# file:///DIR selects a local copy.
 VULNDB ?= https://vuln.go.dev
-CONTROLLER_GEN := $(GO) tool -modfile=tools/go.mod controller-gen
-
-# The race detector is written in C.
-export CGO_ENABLED = 1
+REDIS_COMPAT ?= $(HOME)/.cache/dashpot/redis-compat
+REDIS_SERVERS ?= $(REDIS_COMPAT)/redis/bin/redis-server $(REDIS_COMPAT)/valkey/bin/valkey-server
 
 .DEFAULT_GOAL := help
-.PHONY: help demo build test conformance mutants chaos e2e cluster generate lint fmt fuzz bench soak chart-test image image-test sbom licenses vuln verify
+.PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' Makefile)
 
-help: ## List what can be made
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+help:
+	@awk -F ':.*## ' '/^##@/ { print substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-20s %s\n", $$1, $$2 }' Makefile
 
-demo: ## Watch a queue wake a workload and put it back to zero, in this terminal
-	@echo "compiling: two minutes the first time"
+##@ Build and run
+
+demo: ## Show a queue scaling a workload from zero and back, in this terminal
+	@echo "Compiling. The first run takes a few minutes."
 	@$(GO) run ./cmd/demo
 
 build: ## Build the programs into bin/
-	$(GO) build -trimpath -o bin/ ./cmd/...
+	$(GO) build -o bin/ ./cmd/...
 
-test: ## Run all tests with the race detector; brings its own Redis
-	$(GO) test -race ./...
-	cd tools/release && $(GO) test -race ./...
-
-# Its packages are a module of their own, so that nobody depends on Kubernetes' controllers.
-conformance: ## Compare the algorithm with the HPA controller's own code
-	cd test/conformance && $(GO) test -v -count 1 -timeout 90m . -calculations $(CALCULATIONS) -reconciles $(RECONCILES) -encode $(ENCODE)
-	@mkdir -p bin
-	cd test/conformance && $(GO) test -count 1 -run 'TestReconciles|TestCalculations' -calculations 100000 -reconciles 100000 \
-		-coverprofile ../../bin/conformance.cover -coverpkg 'k8s.io/kubernetes/pkg/controller/podautoscaler/...' . >../../bin/conformance.log || (cat ../../bin/conformance.log; exit 1)
-	cd test/conformance && $(GO) run ./cmd/coverage ../../bin/conformance.cover
-
-mutants: ## Break what decides and remembers in every place, and see which tests notice
-	$(GO) run ./test/mutants
-
-chaos: ## Break what the scalers depend on, and compare with a run that nothing disturbs
-	$(GO) run ./test/chaos
-
-# One package at a time: they measure, and share two cores. All its scenarios at once:
-# they mostly wait. Their figures are part of the answer (-v).
-e2e: ## Run against a real API server, HPA controller, KEDA and Redis
-	$(GO) test -tags e2e -v -count 1 -p 1 -parallel 32 -timeout $(E2E_TIMEOUT) ./test/...
-
-# A module of its own, so that nobody depends on Helm.
-chart-test: ## Render the chart, and install it into a real API server
-	cd test/chart && $(GO) test -tags e2e -v -count 1 -timeout $(E2E_TIMEOUT) .
-
-image: ## Write the container images into bin/image, for linux/amd64 and linux/arm64
-	@cd tools/release && $(GO) run ./image
-
-image-test: ## Build the images twice for every platform, and run them
-	$(GO) test -tags e2e -v -count 1 -timeout $(E2E_TIMEOUT) ./test/image -full
-
-sbom: ## Write an SBOM of each program into bin/sbom
-	@mkdir -p bin/sbom
-	@set -e; for program in scaler adapter; do \
-		CGO_ENABLED=0 $(RELEASE) cyclonedx-gomod app -json -licenses -std -main cmd/$$program -output bin/sbom/$$program.cdx.json .; \
-	done
-
-licenses: ## List the licences of all that is linked
-	cd tools/release && $(GO) run ./licenses
-
-vuln: ## Ask Go's vulnerability database about what the programs call
-	$(RELEASE) govulncheck -db $(VULNDB) ./cmd/scaler ./cmd/adapter
-
-cluster: ## Start what e2e runs against, with two scalers, until Ctrl-C
-	@echo "compiling what starts it; the first time, building Kubernetes and KEDA then takes half an hour on two idle cores"
-	@$(GO) build -o bin/cluster ./test/e2e/cmd/cluster
+cluster: ## Run a local control plane with KEDA, Redis and Dashpot until Ctrl-C
+	@echo "Compiling. The first run builds Kubernetes and KEDA: about 30 minutes on two cores."
+	@$(GO) build -ldflags=-w -o bin/cluster ./test/e2e/cmd/cluster
 	@bin/cluster $(ARGS)
 
-generate: ## Generate the CRD and the copying code of pkg/apis
-	$(CONTROLLER_GEN) object crd paths=./pkg/apis/... output:crd:dir=charts/dashpot/crds
+image: ## Build the linux/amd64 and linux/arm64 images into bin/image
+	@cd tools/release && $(GO) run ./image
 
-lint: ## Run the linters of .golangci.yml
-	$(LINT) run
-	$(LINT) run --build-tags e2e ./test/...
-	cd test/conformance && $(GO) tool -modfile=../../tools/go.mod golangci-lint run
-	cd test/chart && $(GO) tool -modfile=../../tools/go.mod golangci-lint run --build-tags e2e
-	cd tools/release && $(GO) tool -modfile=../go.mod golangci-lint run
-	$(RELEASE) actionlint
+image-push: ## Build both images, push them to REGISTRY and print the Helm values
+	@cd tools/release && $(GO) run ./image -push -registry '$(REGISTRY)' -tag '$(TAG)' -platforms '$(or $(PLATFORMS),linux/$(shell $(GO) env GOARCH))'
 
-fmt: ## Format the source
-	$(LINT) fmt
+##@ Edit
 
-# A package may have several targets, and go test fuzzes one at a time. Without the
-# limit it spends most of its time making interesting inputs smaller.
+fmt: $(TOOLS)/golangci-lint ## Format the source
+	$< fmt
+
+generate: $(TOOLS)/controller-gen ## Generate the CRD and the deep-copy code
+	$< object crd paths=./pkg/apis/... output:crd:dir=charts/dashpot/crds
+
+docs: ## Generate the reference tables and pictures in docs/
+	$(GO) run ./tools/docgen
+
+##@ Checks that CI runs
+
+test: ## Run the unit and integration tests with the race detector
+	CGO_ENABLED=1 $(GO) test -race -p 4 ./...
+	cd tools/release && $(GO) test ./...
+
+lint: $(TOOLS)/golangci-lint $(TOOLS)/actionlint ## Run the linters, including vet and gofmt
+	$(LINT)
+	cd tools/release && $(LINT)
+	cd test/conformance && GOFLAGS="$$GOFLAGS $(QUICK)" $(LINT)
+	cd test/chart && GOFLAGS="$$GOFLAGS $(QUICK)" $(LINT)
+	$(TOOLS)/actionlint
+
+verify: lint $(TOOLS)/controller-gen ## Lint, and check that go.mod and generated files are current
+	for module in $(MODULES); do $(GO) -C $$module mod tidy -diff || exit; done
+	rm -rf bin/generated
+	$(TOOLS)/controller-gen object crd paths=./pkg/apis/... output:crd:dir=bin/generated/crds output:object:dir=bin/generated
+	diff -ru charts/dashpot/crds bin/generated/crds
+	diff -u pkg/apis/v1alpha1/zz_generated.deepcopy.go bin/generated
+
+conformance-sample: ## Compare the algorithm with the HPA controller on a sample of inputs
+	cd test/conformance && $(GO) test $(QUICK) -count 1 . -calculations 200000 -reconciles 100000
+
+e2e-build: $(TOOLS)/helm ## Build and cache the control plane and Helm
+	$(GO) run ./test/e2e/cmd/cluster --build-only
+
+e2e: ## Run the end-to-end tests (SUITES selects directories of test/, ARGS adds flags)
+	$(E2E) -p 2 $(addprefix ./test/,$(SUITES)) $(ARGS)
+
+chart-test: $(TOOLS)/helm ## Render the chart and install it into a real API server
+	cd test/chart && DASHPOT_HELM=$${DASHPOT_HELM:-$<} $(E2E) $(QUICK) -parallel 4 . $(ARGS)
+
+##@ Checks on demand
+
+e2e-full: ## Run e2e with its slow variants, then image-test
+	E2E_FULL=1 $(MAKE) e2e
+	$(MAKE) image-test
+
+image-test: ## Check reproducible builds for all platforms, and the Dockerfile
+	$(E2E) ./test/image -full
+
+test-redis-compat: $(REDIS_SERVERS) ## Test on Redis 6.2 and Valkey (needs micromamba or REDIS_SERVERS)
+	for server in $(abspath $^); do \
+		$$server --version && DASHPOT_REDIS_SERVER=$$server $(GO) test -count 1 ./pkg/store/redisstore ./pkg/source/... || exit; \
+	done
+
+conformance: ## Run the full comparison with the HPA controller and check its coverage
+	cd test/conformance && $(GO) test $(QUICK) -v -count 1 -timeout 90m . -calculations $(CALCULATIONS) -reconciles $(RECONCILES) -encode $(ENCODE)
+	@mkdir -p bin
+	cd test/conformance && $(GO) test $(QUICK) -count 1 -coverprofile ../../bin/conformance.cover \
+		-coverpkg 'k8s.io/kubernetes/pkg/controller/podautoscaler/...' -run 'TestReconciles|TestCalculations' . -calculations 100000 -reconciles 100000
+	cd test/conformance && $(GO) run ./cmd/coverage ../../bin/conformance.cover
+
+chaos: ## Inject Redis, network and process faults and check every response
+	$(GO) run ./test/chaos $(ARGS)
+
+mutants: ## Run mutation tests on the decision and state code
+	$(GO) run ./test/mutants $(ARGS)
+
+# go test fuzzes one target at a time, and by default spends most of it minimizing inputs.
 fuzz: ## Run every fuzz target for FUZZTIME (60s)
 	@set -e; packages=$$($(GO) list ./...); for package in $$packages; do \
 		tests=$$($(GO) test -list '^Fuzz' $$package); \
@@ -107,25 +136,44 @@ fuzz: ## Run every fuzz target for FUZZTIME (60s)
 		done; \
 	done
 
-bench: ## Measure every figure beside its baseline, and write docs/performance.md
-	$(GO) run ./test/bench -apart -write
+bench bench-cluster soak: GOGC = 100
 
-soak: ## Let policies come and go for half an hour, and see what is left
-	$(GO) run ./test/bench -rows '^soak$$' -write
+bench: ## Run all benchmarks, or those of test/bench that match BENCH
+	$(GO) test -tags e2e -run '^$$' -bench '$(BENCH)' -skip Soak -benchtime 1x ./test/bench $(ARGS)
+ifeq ($(BENCH),.)
+	cd test/conformance && $(GO) test -run '^$$' -bench Step .
+	$(MAKE) bench-cluster
+endif
 
-verify: ## Check formatting, vet, module files, generated files and linters, and change nothing
-	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
-		if [ -n "$$unformatted" ]; then echo "not formatted: $$unformatted"; exit 1; fi
-	$(GO) vet ./...
-	$(GO) vet -tags e2e ./test/...
-	cd test/conformance && $(GO) vet ./...
-	cd test/chart && $(GO) vet -tags e2e ./...
-	cd tools/release && $(GO) vet ./...
-	$(GO) mod tidy -diff
-	cd test/conformance && $(GO) mod tidy -diff
-	cd test/chart && $(GO) mod tidy -diff
-	cd test/chart/crds && $(GO) mod tidy -diff
-	cd tools && $(GO) mod tidy -diff
-	cd tools/release && $(GO) mod tidy -diff
-	$(GO) test -count 1 -run TestGeneratedIsCurrent ./pkg/apis/...
-	$(MAKE) lint
+bench-cluster: ## Compare activation latency and adapter throughput with an optimized KEDA
+	E2E_CONTROL_PLANE=optimized $(E2E) -tags e2e,bench -v -run TestActivationLatency ./test/e2e
+	E2E_CONTROL_PLANE=optimized $(E2E) -tags e2e,bench -v ./test/native/throughput -turn 5s
+
+soak: ## Create and delete triggers for 30 minutes and check for leaks
+	$(GO) test -tags e2e -v -run '^$$' -bench Soak -benchtime 1x ./test/bench $(ARGS)
+
+##@ Release
+
+sbom: $(TOOLS)/cyclonedx-gomod ## Write an SBOM for each program into bin/sbom
+	@mkdir -p bin/sbom
+	for program in scaler adapter; do \
+		$< app -json -licenses -std -main cmd/$$program -output bin/sbom/$$program.cdx.json . || exit; \
+	done
+
+licenses: ## Update THIRD_PARTY_LICENSES.md
+	cd tools/release && $(GO) run ./licenses
+
+vuln: $(TOOLS)/govulncheck ## Check the programs against the Go vulnerability database
+	$< -db $(VULNDB) ./cmd/scaler ./cmd/adapter
+
+# `go tool` ignores build flags, so the tools are built from the go.mod that pins them.
+$(TOOLS)/golangci-lint $(TOOLS)/controller-gen: tools/go.mod
+$(TOOLS)/actionlint $(TOOLS)/cyclonedx-gomod $(TOOLS)/govulncheck: tools/release/go.mod
+$(TOOLS)/helm: test/chart/go.mod
+$(TOOLS)/%:
+	cd $(<D) && $(GO) build $(QUICK) -ldflags=-s -o $@ $$($(GO) list tool | grep '/$*$$')
+
+$(REDIS_COMPAT)/redis/bin/redis-server:
+	micromamba create -qy -p $(REDIS_COMPAT)/redis --override-channels -c conda-forge redis-server=6.2
+$(REDIS_COMPAT)/valkey/bin/valkey-server:
+	micromamba create -qy -p $(REDIS_COMPAT)/valkey --override-channels -c conda-forge valkey-server

@@ -1,5 +1,4 @@
-# A tag is a release: docs/release.md. What is published is built once, after everything has
-# been checked, and by whoever may write packages only.
+# Publishes a tag after all checks pass. See docs/development/release.md.
 name: release
 on:
   push:
@@ -9,7 +8,9 @@ permissions:
 env:
   REGISTRY: ghcr.io/${{ github.repository_owner }}
 jobs:
-  lint:
+  ci:
+    uses: ./.github/workflows/ci.yml
+  metadata:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -17,39 +18,10 @@ jobs:
       with: {persist-credentials: false}
     - uses: actions/setup-go@v5
       with: {go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum"}
-    - run: make verify
     - name: The tag is in the changelog and the chart
       run: go run -C tools/release ./notes "$GITHUB_REF_NAME"
     - name: Licences are current
       run: make licenses && git diff --exit-code
-  test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-    - uses: actions/checkout@v4
-      with: {persist-credentials: false}
-    - uses: actions/setup-go@v5
-      with: {go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum"}
-    - run: make test
-    - run: make conformance CALCULATIONS=1000000 RECONCILES=400000 ENCODE=ends
-  e2e:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-    - uses: actions/checkout@v4
-      with: {persist-credentials: false}
-    - uses: actions/setup-go@v5
-      with: {go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum"}
-    - run: make e2e
-  chart:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-    - uses: actions/checkout@v4
-      with: {persist-credentials: false}
-    - uses: actions/setup-go@v5
-      with: {go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum"}
-    - run: make chart-test
   vulnerabilities:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -60,7 +32,7 @@ jobs:
       with: {go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum"}
     - run: make vuln
   publish:
-    needs: [lint, test, e2e, chart, vulnerabilities]
+    needs: [ci, metadata, vulnerabilities]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
