@@ -1,5 +1,5 @@
-// Command adapter is Dashpot's server of external metrics for native
-// HorizontalPodAutoscalers.
+// Command adapter serves the Kubernetes external metrics API, so that a
+// HorizontalPodAutoscaler can scale on a StabilizedMetric without KEDA.
 package main
 
 import (

@@ -23,11 +23,11 @@ type options struct {
 // value and what is legal. --help prints the flags to out and is pflag.ErrHelp.
 func parse(args []string, getenv func(string) string, out io.Writer) (options, error) {
 	var o options
-	flags := process.NewFlags("adapter", "the metrics", &o.Options, out)
-	flags.StringVar(&o.httpsAddress, "https-address", ":6443", "serve the metrics on this HOST:PORT; without a certificate, with one of its own")
-	flags.StringVar(&o.apiGroup, "api-group", "external.metrics.k8s.io", "serve the metrics as this API group")
-	flags.StringVar(&o.namespace, "namespace", "", "keep the Lease of the replica that writes statuses in this namespace; default $POD_NAMESPACE, else that of the pod's service account, else default")
-	flags.StringVar(&o.leaseName, "lease-name", "dashpot-adapter", "name of that Lease; another one for each adapter of a namespace")
+	flags := process.NewFlags("adapter", "the external metrics API", &o.Options, out)
+	flags.StringVar(&o.httpsAddress, "https-address", ":6443", "listen address (HOST:PORT) of the external metrics API; uses a self-signed certificate unless --tls-cert is set")
+	flags.StringVar(&o.apiGroup, "api-group", "external.metrics.k8s.io", "API group under which metrics are served")
+	flags.StringVar(&o.namespace, "namespace", "", "namespace of the leader election Lease; defaults to $POD_NAMESPACE, then the service account's namespace, then \"default\"")
+	flags.StringVar(&o.leaseName, "lease-name", "dashpot-adapter", "name of the leader election Lease; must be unique per adapter installation in a namespace")
 	if err := flags.Read(args, getenv); err != nil {
 		return options{}, err
 	}
@@ -40,10 +40,10 @@ func parse(args []string, getenv func(string) string, out io.Writer) (options, e
 		flags.Problem("--api-group is %q; it must be a DNS name of at least two parts, such as external.metrics.k8s.io", o.apiGroup)
 	}
 	if found := validation.IsDNS1123Label(o.namespace); len(found) > 0 {
-		flags.Problem("--namespace is %q; it must be the name of a namespace: at most 63 of a-z, 0-9 and -, the first and the last a letter or digit", o.namespace)
+		flags.Problem("--namespace is %q; it must be the name of a namespace: up to 63 lowercase letters, digits or '-', starting and ending with a letter or digit", o.namespace)
 	}
 	if found := validation.IsDNS1123Subdomain(o.leaseName); len(found) > 0 {
-		flags.Problem("--lease-name is %q; it must be the name of a Lease: at most 253 of a-z, 0-9, - and ., the first and the last a letter or digit", o.leaseName)
+		flags.Problem("--lease-name is %q; it must be the name of a Lease: up to 253 lowercase letters, digits, '-' or '.', starting and ending with a letter or digit", o.leaseName)
 	}
 	return o, flags.Err()
 }

@@ -26,7 +26,7 @@ import (
 func run(ctx context.Context, o options, log *slog.Logger) error {
 	config, err := o.ClusterConfig()
 	if err != nil {
-		return fmt.Errorf("the adapter needs a cluster, by --kubeconfig or as a pod of it: %w", err)
+		return fmt.Errorf("the adapter needs a cluster (run it in a pod or set --kubeconfig): %w", err)
 	}
 	clients, err := cluster.Connect(config)
 	if err != nil {
@@ -79,7 +79,7 @@ func (p parts) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, records.Close()) }()
-	p.Log.Info("records", "shared", records.Redis != nil, "instance", instance)
+	p.Log.Info("state store configured", "shared", records.Redis != nil, "instance", instance)
 
 	told := newReports(p.clients, p.policies, p.Log)
 	evaluator := scaling.NewEvaluator(scaling.Options{
@@ -124,7 +124,7 @@ func (p parts) server(evaluator *scaling.Evaluator) (*externalmetrics.Server, er
 		Observe: func(c externalmetrics.Call) { p.Metrics.Served(c.By, c.Status, c.Took) },
 	}
 	if names := p.delegates.Names(); len(names) > 0 {
-		p.Log.Info("delegates", "names", names)
+		p.Log.Info("delegates configured", "names", names)
 		o.Others = p.delegates
 	}
 	return externalmetrics.New(o)

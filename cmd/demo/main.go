@@ -1,4 +1,4 @@
-// Command demo shows Dashpot at work in one process: no cluster, no Redis.
+// Command demo runs Dashpot against a simulated workload. It needs no cluster or Redis.
 // DEMO_SECONDS sets its length, 60 by default.
 package main
 
@@ -31,7 +31,7 @@ func run(ctx context.Context) error {
 	if text := os.Getenv("DEMO_SECONDS"); text != "" {
 		seconds, err := strconv.Atoi(text)
 		if err != nil || time.Duration(seconds)*time.Second < demo.MinLength {
-			return fmt.Errorf("DEMO_SECONDS: %q is not a number of seconds from %d", text, int(demo.MinLength.Seconds()))
+			return fmt.Errorf("DEMO_SECONDS is %q; it must be a whole number, at least %d", text, int(demo.MinLength.Seconds()))
 		}
 		length = time.Duration(seconds) * time.Second
 	}

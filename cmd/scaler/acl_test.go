@@ -17,16 +17,16 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/store/redisstore"
 )
 
-// aclUser is a user of Redis as docs/security.md makes it.
+// aclUser is a user of Redis as docs/operations/security.md makes it.
 func aclUser(t *testing.T, name string) (rights []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/security.md")
+	page, err := os.ReadFile("../../docs/operations/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile(`(?m)^ACL SETUSER ` + name + ` (.*)$`).FindSubmatch(page)
 	if found == nil {
-		t.Fatalf("docs/security.md has no line ACL SETUSER %s", name)
+		t.Fatalf("docs/operations/security.md has no line ACL SETUSER %s", name)
 	}
 	return strings.Fields(string(found[1]))
 }
@@ -70,7 +70,7 @@ func as(t *testing.T, server *redistest.Server, user string) *redis.Client {
 	return client
 }
 
-// TestRedisRights runs a scaler under exactly the rights that docs/security.md gives it, on
+// TestRedisRights runs a scaler under exactly the rights that docs/operations/security.md gives it, on
 // its records and on the queue, and a producer that pokes under exactly its own. Nothing
 // that they need is refused, and nothing else is allowed.
 func TestRedisRights(t *testing.T) {
@@ -167,6 +167,7 @@ func refusals(t *testing.T, server *redistest.Server) {
 
 // TestRedisRightsInACluster is the scaler on a Redis Cluster, which needs one more right.
 func TestRedisRightsInACluster(t *testing.T) {
+	t.Parallel()
 	cluster := redistest.StartCluster(t)
 	rights := append(aclUser(t, "dashpot"), aclUser(t, "dashpot-in-a-cluster")...)
 	var admins []*redis.Client
@@ -194,6 +195,7 @@ func TestRedisRightsInACluster(t *testing.T) {
 // TestRedisRightsAtASentinel is the same behind a Sentinel that wants a login of its own,
 // before and after a failover.
 func TestRedisRightsAtASentinel(t *testing.T) {
+	t.Parallel()
 	group := redistest.StartSentinel(t)
 	var admins []*redis.Client
 	for _, server := range []*redistest.Server{group.Primary, group.Replica, group.Sentinel} {

@@ -34,10 +34,10 @@ func observe(o options, log *slog.Logger) (kubernetes, error) {
 	config, err := o.ClusterConfig()
 	switch {
 	case errors.Is(err, rest.ErrNotInCluster) && o.observe == observeAuto:
-		log.Info("no cluster credentials: the last decision is taken as applied")
+		log.Info("no Kubernetes credentials found; assuming that current replicas equal the last desired replicas (set --kubeconfig to read them from a cluster)")
 		return kubernetes{}, nil
 	case err != nil:
-		return kubernetes{}, fmt.Errorf("--observe is %s: %w", o.observe, err)
+		return kubernetes{}, fmt.Errorf("load Kubernetes credentials for --observe=%s: %w", o.observe, err)
 	}
 	clients, err := cluster.Connect(config)
 	if err != nil {

@@ -28,12 +28,12 @@ type options struct {
 // value and what is legal. --help prints the flags to out and is pflag.ErrHelp.
 func parse(args []string, getenv func(string) string, out io.Writer) (options, error) {
 	var o options
-	flags := process.NewFlags("scaler", "KEDA", &o.Options, out)
-	flags.StringVar(&o.grpcAddress, "grpc-address", ":9090", "serve KEDA on this HOST:PORT")
-	flags.StringVar(&o.observe, "observe", observeAuto, "read replicas from the cluster: on, off, or auto: on if there are credentials")
-	flags.IntVar(&o.maxStreams, "max-streams", 50_000, "keep so many push streams open at most; a workload without one is woken by KEDA's polls")
-	flags.BoolVar(&o.reflection, "grpc-reflection", false, "tell clients what is served, as grpcurl asks")
-	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "refuse clients without a certificate of these PEM authorities")
+	flags := process.NewFlags("scaler", "the gRPC server", &o.Options, out)
+	flags.StringVar(&o.grpcAddress, "grpc-address", ":9090", "listen address (HOST:PORT) of the gRPC server that KEDA calls")
+	flags.StringVar(&o.observe, "observe", observeAuto, "read current replicas and HPAs from the Kubernetes API: on, off or auto (on if credentials are found)")
+	flags.IntVar(&o.maxStreams, "max-streams", 50_000, "maximum number of open external-push streams; further workloads are activated by KEDA's polling")
+	flags.BoolVar(&o.reflection, "grpc-reflection", false, "enable gRPC server reflection")
+	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "PEM CA bundle for verifying gRPC client certificates; enables mTLS")
 	if err := flags.Read(args, getenv); err != nil {
 		return options{}, err
 	}
@@ -41,10 +41,10 @@ func parse(args []string, getenv func(string) string, out io.Writer) (options, e
 	flags.CheckDistinct("grpc-address", o.grpcAddress)
 	flags.CheckCount("max-streams", o.maxStreams)
 	if modes := []string{observeAuto, observeOn, observeOff}; !slices.Contains(modes, o.observe) {
-		flags.Problem("--observe is %q; it must be %s", o.observe, strings.Join(modes, ", "))
+		flags.Problem("--observe is %q; it must be one of %s", o.observe, strings.Join(modes, ", "))
 	}
 	if o.TLS.ClientCA != "" && o.TLS.Cert == "" {
-		flags.Problem("--tls-client-ca is %q without --tls-cert; clients show certificates only to a server with TLS", o.TLS.ClientCA)
+		flags.Problem("--tls-client-ca is %q without --tls-cert; mTLS also requires --tls-cert and --tls-key", o.TLS.ClientCA)
 	}
 	return o, flags.Err()
 }

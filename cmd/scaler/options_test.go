@@ -62,9 +62,9 @@ func TestParseNamesEveryProblem(t *testing.T) {
 	}
 	for _, want := range []string{
 		`--grpc-address is "9090"; it must be HOST:PORT`, `--http-address is ":70000"; it must be HOST:PORT`,
-		`--observe is "maybe"; it must be auto, on, off`, `--tls-cert is "" and --tls-key is "k"; both must be set`,
+		`--observe is "maybe"; it must be one of auto, on, off`, `--tls-cert is "" and --tls-key is "k"; both must be set`,
 		`--max-policies is 0; it must be from 1 to 2147483647`, `--max-streams is -1; it must be from 1`,
-		`--max-per-namespace is -1; it must be from 1`, `--decisions is "some"; it must be local, all, off`,
+		`--max-per-namespace is -1; it must be from 1`, `--decisions is "some"; it must be one of local, all, off`,
 		`--allow-address is "10.*"; it must be a network`, `--deny-address is "10.1.2.3/8"; it must be a network`,
 		`--forget-after is 9m59s; it must be from 10m to 24h`,
 		`--tls-client-ca is "ca" without --tls-cert`, `--log-level is "loud"; it must be debug, info, warn or error`,
@@ -134,7 +134,7 @@ func kubeconfig(t *testing.T, server string) string {
 
 func TestObserve(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "") // this test is in no pod
-	file := kubeconfig(t, "http://127.0.0.1:1")
+	file := kubeconfig(t, "http://"+stoppedServer(t))
 	for _, test := range []struct {
 		mode, kubeconfig string
 		observes, fails  bool

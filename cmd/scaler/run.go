@@ -57,7 +57,7 @@ func (p parts) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, records.Close()) }()
-	p.Log.Info("records", "shared", records.Redis != nil, "instance", instance)
+	p.Log.Info("state store configured", "shared", records.Redis != nil, "instance", instance)
 	p.Probes.Replace(p.view.check(), records.Check())
 
 	measured := p.Metrics.Source(p.triggers)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -150,7 +151,13 @@ func TestPlantedSecrets(t *testing.T) {
 		defer fill.Close() //nolint:gocritic // there are two
 		push(t, fill, 12)
 	}
-	p := startProgram(t, "--allow-address=127.0.0.0/8", "--redis-url=redis://:planted-own@"+records.Addr())
+	denied, err := net.Listen("tcp", "127.0.0.2:0") // loopback, and not in --allow-address
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer denied.Close()
+	down := stoppedServer(t)
+	p := startProgram(t, "--allow-address=127.0.0.1", "--redis-url=redis://:planted-own@"+records.Addr())
 
 	list := func(addr string, more ...string) map[string]string {
 		return with(map[string]string{"source": "redis", "address": addr, "listName": "jobs"}, more...)
@@ -181,8 +188,8 @@ func TestPlantedSecrets(t *testing.T) {
 	failing := map[string]map[string]string{
 		"redis-wrong":        list(locked.Addr(), "password", "planted-wrong"),
 		"redis-user":         list(locked.Addr(), "username", "planted-user", "password", "planted-password"),
-		"redis-away":         list("127.0.0.1:1", "password", "planted-password"),
-		"redis-denied":       list("169.254.169.254:6379", "password", "planted-password"),
+		"redis-away":         list(down, "password", "planted-password"),
+		"redis-denied":       list(denied.Addr().String(), "password", "planted-password"),
 		"redis-in-address":   list("planted-user:planted-password@" + open.Addr()),
 		"redis-in-host":      with(list(""), "host", "planted-user:planted-password@127.0.0.1", "port", "6379"),
 		"redis-with-at":      list("planted-password@" + open.Addr()),
@@ -197,8 +204,8 @@ func TestPlantedSecrets(t *testing.T) {
 		"headers-wrong":      prometheus(guarded(t, refuse), "customHeaders", "X-Scope: planted-tenant"),
 		"token-of-two-lines": prometheus(guarded(t, refuse), "authModes", "bearer", "bearerToken", "planted-token\r\nX-Planted: yes"),
 		"key-refused":        api(guarded(t, refuse), key...),
-		"certificate-wrong":  api("https://127.0.0.1:1", "authModes", "tls", "cert", "planted-certificate", "key", "planted-key"),
-		"authority-wrong":    api("https://127.0.0.1:1", "ca", "planted-authority"),
+		"certificate-wrong":  api("https://"+down, "authModes", "tls", "cert", "planted-certificate", "key", "planted-key"),
+		"authority-wrong":    api("https://"+down, "ca", "planted-authority"),
 		"misspelled":         list(open.Addr(), "pasword", "planted-password"),
 		"no-such-source":     with(list(open.Addr(), "password", "planted-password"), "source", "rediss"),
 		"shadow":             list(locked.Addr(), "password", "planted-wrong", "behavior", "{}", "shadow", "true"),
@@ -207,9 +214,17 @@ func TestPlantedSecrets(t *testing.T) {
 	shown := map[string]string{}
 	client := pb.NewExternalScalerClient(dial(t, p.grpc))
 	ask := func(policies map[string]map[string]string, want float64) {
+		var calls sync.WaitGroup
+		var mu sync.Mutex
 		for name, metadata := range policies {
-			shown["gRPC of "+name] += callAll(t, client, name, metadata, want)
+			calls.Go(func() {
+				said := callAll(t, client, name, metadata, want)
+				mu.Lock()
+				defer mu.Unlock()
+				shown["gRPC of "+name] += said
+			})
 		}
+		calls.Wait()
 	}
 	ask(served, 12)
 	ask(failing, none)
@@ -262,16 +277,10 @@ func callAll(t *testing.T, client pb.ExternalScalerClient, name string, metadata
 	spec, err := client.GetMetricSpec(ctx, ref)
 	said := fmt.Sprint(spec, told(err))
 	got := none
-	for range 100 { // a machine that is busy has no reading within the patience
-		metrics, err := client.GetMetrics(ctx, &pb.GetMetricsRequest{ScaledObjectRef: ref})
-		said += fmt.Sprint(metrics, told(err))
-		if values := metrics.GetMetricValues(); len(values) == 1 {
-			got = values[0].MetricValueFloat
-		}
-		if got == want {
-			break
-		}
-		time.Sleep(200 * time.Millisecond)
+	metrics, err := client.GetMetrics(ctx, &pb.GetMetricsRequest{ScaledObjectRef: ref})
+	said += fmt.Sprint(metrics, told(err))
+	if values := metrics.GetMetricValues(); len(values) == 1 {
+		got = values[0].MetricValueFloat
 	}
 	if got != want {
 		t.Errorf("%s: got %v of %s; want %v", name, got, said, want)
@@ -280,7 +289,8 @@ func callAll(t *testing.T, client pb.ExternalScalerClient, name string, metadata
 	said += fmt.Sprint(active, told(err))
 	stream, err := client.StreamIsActive(ctx, ref)
 	if err != nil {
-		t.Fatal(err)
+		t.Error(err)
+		return said
 	}
 	cancelled := time.AfterFunc(100*time.Millisecond, cancel)
 	defer cancelled.Stop()

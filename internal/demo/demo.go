@@ -27,7 +27,8 @@ const MinLength = 15 * time.Second
 
 // Options configure a demo.
 type Options struct {
-	// Length is how long it takes, from MinLength; the story stretches with it.
+	// Length is the duration, at least MinLength. On a slow machine the demo runs on until
+	// the workload has scaled to zero.
 	Length time.Duration
 	Out    io.Writer
 	// Width and Height are those of the terminal in which the picture is drawn in place. If
@@ -38,9 +39,9 @@ type Options struct {
 // Run plays the story and returns when it has ended, or with the context.
 func Run(ctx context.Context, o Options) error {
 	if o.Length < MinLength {
-		return fmt.Errorf("a demo of %v is too short; at least %v", o.Length, MinLength)
+		return fmt.Errorf("a demo of %v is too short; the minimum is %v", o.Length, MinLength)
 	}
-	ctx, cancel := context.WithTimeout(ctx, o.Length)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	q, err := newQueue()
 	if err != nil {
@@ -68,9 +69,10 @@ func Run(ctx context.Context, o Options) error {
 	}
 	_, _ = fmt.Fprintln(o.Out, first)
 	failed := make(chan error, 1)
-	go func() { failed <- keda.run(ctx) }()
+	go func() { failed <- keda.run(ctx); cancel() }()
 	go q.run(ctx, s, w, func() { scaler.watcher.Poke(namespace, workloadName) })
 	d.run(ctx)
+	cancel()
 	if err := <-failed; err != nil {
 		return err
 	}
@@ -80,11 +82,11 @@ func Run(ctx context.Context, o Options) error {
 
 // header says what runs where.
 func header(s *scaler, q *queue, story script) string {
-	return fmt.Sprintf(`Dashpot: scaler on the memory store, a queue, and stand-ins for KEDA and the HPA
-  policy     %d jobs a pod; %d up, %d down per %d s; window %d s; cooldown %d + %.0f s
-  ask why    curl -s http://%s/v1/policies/%s/%s
-  ask it     grpcurl -plaintext %s list
-  the queue  redis-cli -u redis://%s llen jobs`,
+	return fmt.Sprintf(`Dashpot demo: the real scaler with a simulated queue, workload, KEDA and HPA
+  trigger    %d jobs/pod; +%d/-%d pods per %d s; window %d s; cooldown %d + %.0f s
+  decision   curl -s http://%s/v1/policies/%s/%s
+  gRPC API   grpcurl -plaintext %s list
+  queue      redis-cli -u redis://%s llen jobs`,
 		listLength, podsUp, podsDown, story.seconds(periodUnits), story.seconds(windowUnits), story.seconds(cooldownUnits), kedaCooldownUnits*story.unit.Seconds(),
 		s.httpAddr, namespace, workloadName, s.grpcAddr, q.server.Addr())
 }
@@ -142,7 +144,7 @@ func listen(ctx context.Context) (net.Listener, error) {
 	return l, nil
 }
 
-// show draws until the context ends, and remembers what the summary tells.
+// show draws until the script ends, and collects the data for the summary.
 type show struct {
 	world  *world
 	queue  *queue
@@ -164,6 +166,9 @@ func (d *show) run(ctx context.Context) {
 		}
 		d.had = now.queue > 0
 		d.screen.draw(at, d.script.units(at), now, decision, d.world.history())
+		if d.script.units(at) >= columns && now.queue == 0 && now.replicas == 0 {
+			return
+		}
 		select {
 		case <-ctx.Done():
 			return
@@ -189,18 +194,18 @@ func (d *show) summary() string {
 		}
 	}
 	if len(changes) == 0 {
-		return "Nothing moved."
+		return "The replica count did not change."
 	}
 	burst, pause := burstAt*d.script.unit, d.screen.samples[min(pauseUntil, len(d.screen.samples))-1]
 	lines := []string{
-		"", "What happened",
-		fmt.Sprintf("  woke       %d ms after the first job (a poll would have taken up to %v)", (woke - burst).Milliseconds(), d.script.unit.Round(time.Millisecond)),
-		fmt.Sprintf("  replicas   %s, at most %d", strings.Join(path, " → "), peak),
-		fmt.Sprintf("  pause      no job for %.0f s: the queue asked for %d, and the window of %d s kept %d",
+		"", "Summary",
+		fmt.Sprintf("  activated  %d ms after the first job (polling takes up to %v)", (woke - burst).Milliseconds(), d.script.unit.Round(time.Millisecond)),
+		fmt.Sprintf("  replicas   %s (peak %d)", strings.Join(path, " → "), peak),
+		fmt.Sprintf("  pause      no new jobs for %.0f s: the recommendation fell to %d, the %d s stabilization window kept %d",
 			(pauseUntil-pauseFrom)*d.script.unit.Seconds(), pause.asked, d.script.seconds(windowUnits), pause.replicas),
 	}
 	if slept > d.empty && d.empty > 0 {
-		lines = append(lines, fmt.Sprintf("  slept      %.1f s after the last job: cooldown %d s, up to %.0f s of KEDA's, and a poll",
+		lines = append(lines, fmt.Sprintf("  at zero    %.1f s after the last job (%d s Dashpot cooldown, up to %.0f s KEDA cooldown, one poll)",
 			(slept-d.empty).Seconds(), d.script.seconds(cooldownUnits), kedaCooldownUnits*d.script.unit.Seconds()))
 	}
 	return strings.Join(lines, "\n")

@@ -1,5 +1,4 @@
-// Package demo runs Dashpot's main job in one process, in compressed time: the real
-// scaler on the memory store, a built-in Redis as its queue, a made-up workload that
-// eats the queue, and stand-ins for what KEDA and the HPA do with the answers. It is a
-// picture, not a test: the real KEDA and the real HPA are in test/e2e.
+// Package demo runs the real scaler in one process, with an in-memory state store and an
+// embedded Redis queue. The workload, KEDA and the HPA are simulated, with shortened
+// intervals. See test/e2e for tests against the real KEDA and HPA.
 package demo

@@ -44,12 +44,12 @@ func (s *screen) draw(at time.Duration, units float64, now sample, d scaling.Dec
 		of   func(sample) int
 	}{
 		{"queue", func(s sample) int { return s.queue }},
-		{"asked for", func(s sample) int { return s.asked }},
+		{"recommended", func(s sample) int { return s.asked }},
 		{"replicas", func(s sample) int { return s.replicas }},
 	} {
-		fmt.Fprintf(&b, "%10s %3d  %s\n", row.name, row.of(now), s.spark(row.of))
+		fmt.Fprintf(&b, "%11s %3d  %s\n", row.name, row.of(now), s.spark(row.of))
 	}
-	fmt.Fprintf(&b, "\n%10s %s\n%10s %s\n\n", fmt.Sprintf("%.1f s", at.Seconds()), state(d), "why", why(d))
+	fmt.Fprintf(&b, "\n%11s %s\n%11s %s\n\n", fmt.Sprintf("%.1f s", at.Seconds()), state(d), "why", why(d))
 	if more := len(changes) - max(s.height-pictureLines, 3); more > 0 { // the first is how it woke
 		b.WriteString(changes[0].String() + "\n           …\n")
 		changes = changes[more+2:]
@@ -89,17 +89,17 @@ func (c change) String() string {
 
 // state is what holds the count, with the time that is left.
 func state(d scaling.Decision) string {
-	word := "asleep"
+	word := "inactive"
 	switch {
 	case d.Awake:
-		word = "awake"
+		word = "active"
 	case d.Current > 0:
 		word = "KEDA's cooldown"
 	}
 	for _, hold := range []struct {
 		name  string
 		until time.Time
-	}{{"window", d.Stabilized.Until}, {"policy", d.Limited.Until}, {"cooldown", d.CooldownUntil}} {
+	}{{"window", d.Stabilized.Until}, {"rate limit", d.Limited.Until}, {"cooldown", d.CooldownUntil}} {
 		if left := hold.until.Sub(d.At); left > 0 {
 			word += fmt.Sprintf("   %s %.0f s", hold.name, left.Seconds())
 		}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
@@ -43,7 +44,7 @@ func newStandins(ctx context.Context, addr string, w *world, s script, metadata 
 	spec, err := k.client.GetMetricSpec(ctx, k.ref)
 	if err != nil {
 		_ = conn.Close()
-		return nil, nil, fmt.Errorf("ask for the metric: %w", err)
+		return nil, nil, fmt.Errorf("get metric spec: %w", err)
 	}
 	k.metric = spec.MetricSpecs[0].MetricName
 	return k, func() { _ = conn.Close() }, nil
@@ -51,13 +52,11 @@ func newStandins(ctx context.Context, addr string, w *world, s script, metadata 
 
 // run polls, syncs and listens until the context ends.
 func (k *standins) run(ctx context.Context) error {
-	var wg sync.WaitGroup
-	errs := make([]error, 3)
-	for i, loop := range []func(context.Context) error{k.keda, k.hpa, k.stream} {
-		wg.Go(func() { errs[i] = loop(ctx) })
+	group, ctx := errgroup.WithContext(ctx)
+	for _, loop := range []func(context.Context) error{k.keda, k.hpa, k.stream} {
+		group.Go(func() error { return loop(ctx) })
 	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return group.Wait()
 }
 
 // keda polls once a unit: it wakes what is active, and after its own cooldown switches
@@ -72,7 +71,7 @@ func (k *standins) keda(ctx context.Context) error {
 		case answer.Result:
 			k.activate("KEDA's poll")
 		case running > 0 && time.Since(k.seenActive()) >= kedaCooldownUnits*k.script.unit:
-			k.world.scale(running, 0, func(scaling.Decision) string { return "KEDA's own cooldown is over" })
+			k.world.scale(running, 0, func(scaling.Decision) string { return "KEDA's cooldownPeriod ended" })
 		}
 		return nil
 	})
@@ -135,12 +134,13 @@ func over(err error) bool {
 	return errors.Is(err, io.EOF) || code == codes.Canceled || code == codes.DeadlineExceeded
 }
 
-// every calls f at once and then periodically until the context ends or f fails.
+// every calls f at once and then periodically until the context ends or f fails. Like KEDA,
+// it tries again in the next period if the metric is unavailable.
 func every(ctx context.Context, period time.Duration, f func() error) error {
 	ticker := time.NewTicker(period)
 	defer ticker.Stop()
 	for {
-		if err := f(); err != nil && !over(err) {
+		if err := f(); err != nil && !over(err) && status.Code(err) != codes.Unavailable {
 			return err
 		}
 		select {

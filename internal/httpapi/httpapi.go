@@ -1,15 +1,13 @@
-// Package httpapi answers people: what was decided and why, and what to do about
-// it. It is plain JSON over HTTP, for curl.
+// Package httpapi serves the JSON API for inspecting decisions and requesting activation.
 //
-//	GET    /v1/policies                  the last decision of every policy
-//	GET    /v1/policies/NAMESPACE/NAME   the same of one object's policies, the newest first
-//	DELETE /v1/policies/NAMESPACE/NAME   forget what is remembered of them
-//	POST   /v1/poke/NAMESPACE/NAME       look at an object's triggers now
+//	GET    /v1/policies                  latest decision of every policy
+//	GET    /v1/policies/NAMESPACE/NAME   latest decisions for one object, newest first
+//	DELETE /v1/policies/NAMESPACE/NAME   reset the object's scaling state
+//	POST   /v1/poke/NAMESPACE/NAME       read the object's triggers now
 //
-// An answer with a status of 400 or more is {"error": "..."}. A decision is shown
-// by the replica that made it; of two replicas each shows its own last one, which
-// its field at dates. Policies are for an Audience; a poke, which only makes Dashpot
-// read what it reads anyway, and not often, is for everybody.
+// Errors have the body {"error": "..."}. Each Dashpot pod returns only its own decisions.
+// An Audience restricts /v1/policies. Any client may call /v1/poke, because it is rate
+// limited and only brings a scheduled read forward.
 package httpapi
 
 import (
@@ -40,7 +38,7 @@ type Policies interface {
 type Poke func(ctx context.Context, namespace, name string) error
 
 // ErrNotPoked says why a poke had no effect.
-var ErrNotPoked = errors.New("no stream of this object is open (is its trigger of type external-push?), or it was poked too often within the last second")
+var ErrNotPoked = errors.New("no stream of this object is open, or its activation requests are rate limited; check that the trigger type is external-push and retry in a second")
 
 // timeout ends a request whose store does not answer.
 const timeout = 5 * time.Second
@@ -64,7 +62,7 @@ func New(audience Audience, policies Policies, poke Poke, log *slog.Logger) http
 	}
 	sameOrigin := http.NewCrossOriginProtection()
 	sameOrigin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		a.write(w, http.StatusForbidden, failure{"a page of another origin may not do this"})
+		a.write(w, http.StatusForbidden, failure{"cross-origin browser requests are not allowed"})
 	}))
 	return sameOrigin.Handler(a)
 }
@@ -137,7 +135,7 @@ func (a *api) handle(pattern string, serve func(*http.Request) (int, any, error)
 func (a *api) private(serve func(*http.Request) (int, any, error)) func(*http.Request) (int, any, error) {
 	return func(r *http.Request) (int, any, error) {
 		if !a.audience.has(r) {
-			return 0, nil, problem{http.StatusForbidden, fmt.Errorf("policies are not served to this caller: --decisions is %s", a.audience)}
+			return 0, nil, problem{http.StatusForbidden, fmt.Errorf("access to /v1/policies denied: --decisions is %s; with --decisions=local, use kubectl port-forward and connect to localhost", a.audience)}
 		}
 		return serve(r)
 	}
@@ -146,8 +144,8 @@ func (a *api) private(serve func(*http.Request) (int, any, error)) func(*http.Re
 func (a *api) write(w http.ResponseWriter, status int, body any) {
 	data, err := json.MarshalIndent(body, "", "  ")
 	if err != nil {
-		a.log.Error("HTTP answer not encoded", "error", err)
-		status, data = http.StatusInternalServerError, []byte(`{"error": "the answer cannot be encoded"}`)
+		a.log.Error("failed to encode HTTP response", "error", err)
+		status, data = http.StatusInternalServerError, []byte(`{"error": "failed to encode the response"}`)
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
@@ -212,7 +210,7 @@ func (a *api) pokeObject(r *http.Request) (int, any, error) {
 	case errors.Is(err, ErrNotPoked):
 		return 0, nil, problem{http.StatusNotFound, err}
 	case err != nil:
-		return 0, nil, fmt.Errorf("poke %s/%s: %w", namespace, name, err)
+		return 0, nil, fmt.Errorf("send activation request for %s/%s: %w", namespace, name, err)
 	}
 	return http.StatusAccepted, struct {
 		Poked string `json:"poked"`
@@ -220,7 +218,7 @@ func (a *api) pokeObject(r *http.Request) (int, any, error) {
 }
 
 func unknown(namespace, name string) error {
-	return problem{http.StatusNotFound, fmt.Errorf("no policy of %s/%s has been asked for here lately", namespace, name)}
+	return problem{http.StatusNotFound, fmt.Errorf("this Dashpot pod has no recent decision for %s/%s; check the name or query another pod", namespace, name)}
 }
 
 // objectName is what Kubernetes accepts as the name of a custom resource, and more
@@ -234,7 +232,7 @@ func object(r *http.Request) (namespace, name string, err error) {
 	for _, value := range []string{namespace, name} {
 		if !objectName.MatchString(value) {
 			return "", "", problem{http.StatusBadRequest, fmt.Errorf(
-				"%.300q is no Kubernetes name: at most 253 of a-z, 0-9, - and ., the first and the last a letter or digit", value)}
+				"%.300q is not a valid Kubernetes name: up to 253 lowercase letters, digits, '-' or '.', starting and ending with a letter or digit", value)}
 		}
 	}
 	return namespace, name, nil

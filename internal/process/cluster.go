@@ -41,7 +41,7 @@ func (o Options) ClusterConfig() (*rest.Config, error) {
 	rules := &clientcmd.ClientConfigLoadingRules{Precedence: files}
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, nil).ClientConfig()
 	if err != nil {
-		return nil, fmt.Errorf("use kubeconfig %s: %w", o.Kubeconfig, err)
+		return nil, fmt.Errorf("load kubeconfig %s: %w", o.Kubeconfig, err)
 	}
 	return config, nil
 }

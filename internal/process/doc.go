@@ -1,3 +1,3 @@
-// Package process is what Dashpot's programs share: how they log, how they are
-// probed and measured, how they take certificates, and how they end.
+// Package process holds the code that the scaler and the adapter share: flags, logging,
+// health probes, Prometheus metrics, TLS, leader election and graceful shutdown.
 package process

@@ -42,7 +42,7 @@ func ServeHTTP(ctx context.Context, listener net.Listener, handler http.Handler)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 	defer cancel()
 	if err := server.Shutdown(ctx); err != nil {
-		return fmt.Errorf("shut HTTP down: %w", errors.Join(err, server.Close()))
+		return fmt.Errorf("shut down HTTP server: %w", errors.Join(err, server.Close()))
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 func Identity() (string, error) {
 	host, err := os.Hostname()
 	if err != nil {
-		return "", fmt.Errorf("identify this process: %w", err)
+		return "", fmt.Errorf("get hostname for leader election: %w", err)
 	}
 	return host + "_" + rand.Text()[:8], nil
 }

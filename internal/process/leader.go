@@ -69,7 +69,7 @@ func serveTerm(ctx context.Context, lock *resourcelock.LeaseLock, log *slog.Logg
 		},
 	})
 	if err != nil {
-		return false, fmt.Errorf("stand for election: %w", err)
+		return false, fmt.Errorf("start leader election: %w", err)
 	}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
@@ -78,10 +78,10 @@ func serveTerm(ctx context.Context, lock *resourcelock.LeaseLock, log *slog.Logg
 	select {
 	case <-term.Done():
 	case <-elected:
-		log.InfoContext(ctx, "this replica leads")
+		log.InfoContext(ctx, "started leading")
 		err = lead(term)
 		ended = term.Err() == nil
-		log.InfoContext(ctx, "this replica leads no longer")
+		log.InfoContext(ctx, "stopped leading")
 	}
 	stop()
 	elections.Wait()
@@ -104,6 +104,6 @@ func release(ctx context.Context, lock *resourcelock.LeaseLock, log *slog.Logger
 	record.HolderIdentity, record.LeaseDurationSeconds = "", 1
 	record.AcquireTime, record.RenewTime = now, now
 	if err := lock.Update(ctx, *record); err != nil {
-		log.WarnContext(ctx, "cannot release the lease, it will expire", "error", err)
+		log.WarnContext(ctx, "failed to release the Lease; another pod takes over when it expires", "error", err)
 	}
 }

@@ -34,17 +34,17 @@ func NewMetrics() *Metrics {
 	}
 	m := &Metrics{
 		registry: prometheus.NewRegistry(),
-		rpcs:     histogram("dashpot_rpc_duration_seconds", "How long RPCs took. A stream's time is its life.", "method", "code"),
+		rpcs:     histogram("dashpot_rpc_duration_seconds", "Duration of gRPC calls. For a stream, the time it stayed open.", "method", "code"),
 		decisions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "dashpot_decisions_total",
-			Help: "Decisions by what became of them: served, held (the count is kept because of a fault) or error.",
+			Help: "Scaling decisions by outcome: served, held (a failure keeps the replica count from dropping) or error.",
 		}, []string{"mode", "outcome"}),
-		store:    histogram("dashpot_store_duration_seconds", "How long the store took.", "operation", "result"),
-		source:   histogram("dashpot_source_read_duration_seconds", "How long reads took, of all triggers of one server at once.", "result"),
-		requests: histogram("dashpot_metric_request_duration_seconds", "How long requests for an external metric took.", "code", "delegate"),
+		store:    histogram("dashpot_store_duration_seconds", "Duration of state store operations.", "operation", "result"),
+		source:   histogram("dashpot_source_read_duration_seconds", "Duration of source reads. One read can cover several triggers on the same server.", "result"),
+		requests: histogram("dashpot_metric_request_duration_seconds", "Duration of external metrics API requests.", "code", "delegate"),
 	}
 	build := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "dashpot_build_info", Help: "Always 1.", ConstLabels: prometheus.Labels{"version": Version()},
+		Name: "dashpot_build_info", Help: "Dashpot version, as a label. The value is always 1.", ConstLabels: prometheus.Labels{"version": Version()},
 	}, func() float64 { return 1 })
 	m.registry.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), build,
@@ -57,7 +57,7 @@ func NewMetrics() *Metrics {
 // started there is nothing else to tell it by.
 func (m *Metrics) ShowServing(serving func() bool) {
 	m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "dashpot_serving", Help: "1 while the process answers, 0 while it starts or ends.",
+		Name: "dashpot_serving", Help: "1 while the pod serves requests, 0 during startup and shutdown.",
 	}, func() float64 {
 		if serving() {
 			return 1

@@ -86,29 +86,29 @@ type Flags struct {
 }
 
 // NewFlags returns the flags of a program, which print their help to out. Those that
-// every program has go to common; door is what the program serves with its certificate.
-func NewFlags(program, door string, common *Options, out io.Writer) *Flags {
+// every program has go to common; server names what --tls-cert applies to.
+func NewFlags(program, server string, common *Options, out io.Writer) *Flags {
 	f := &Flags{FlagSet: pflag.NewFlagSet(program, pflag.ContinueOnError), common: common}
 	f.SetOutput(out)
 	f.SortFlags = false
-	f.StringVar(&common.HTTPAddress, "http-address", ":8080", "serve probes, metrics and /v1 on this HOST:PORT")
-	f.StringVar(&common.RedisURL, "redis-url", "", "share records through this Redis (redis://, redis-sentinel://, redis-cluster://, or rediss with TLS); empty keeps them in memory, for one replica; default $"+redisURLVariable)
-	f.StringVar(&common.Instance, "instance", "", "name that separates this cluster from others on the same Redis; default the UID of kube-system, or \"default\" without a cluster")
-	f.StringVar(&common.Kubeconfig, "kubeconfig", "", "find the cluster by this file; default $"+kubeconfigVariable+", else the pod's service account")
-	f.StringArrayVar(&f.delegates, "delegate", nil, "read external metrics of another adapter too, given as NAME=https://HOST[:PORT]; may be repeated")
-	f.StringVar(&f.delegatesFile, "delegates-file", "", "read more such adapters, with their certificates, tokens and rules, from this YAML file")
-	f.StringSliceVar(&f.allow, "allow-address", nil, "let triggers lead to this network, address or name (10.0.0.0/8, 127.0.0.1, *.shop.svc), whatever denies it, or everywhere (*); may be repeated")
-	f.StringSliceVar(&f.deny, "deny-address", nil, "let no trigger lead there; loopback, link-local addresses and clouds' metadata are denied by themselves; may be repeated")
-	f.StringVar(&f.decisions, "decisions", string(httpapi.Local), "serve /v1/policies to whom: local, callers in the same pod, as by kubectl port-forward; all; or off")
-	f.IntVar(&common.MaxPolicies, "max-policies", 200_000, "take on so many policies at most")
-	f.IntVar(&common.MaxPerNamespace, "max-per-namespace", 0, "take on so many policies, and keep open so many push streams, of one namespace at most; 0 for no limit of its own")
-	f.DurationVar(&common.ForgetAfter, "forget-after", time.Hour, "forget a policy that nobody asks about for so long, and let its record expire so long after all in it; 10m to 24h, and longer than KEDA or an HPA ever waits between two questions")
-	f.StringVar(&common.TLS.Cert, "tls-cert", "", "serve "+door+" with this PEM certificate; reloaded when it changes")
-	f.StringVar(&common.TLS.Key, "tls-key", "", "the certificate's PEM key")
-	f.StringVar(&f.tlsVersion, "tls-min-version", tlsVersions[0], "refuse TLS older than this: "+strings.Join(tlsVersions, " or "))
-	f.BoolVar(&common.TLS.HTTP, "http-tls", false, "serve --http-address with the certificate too; who asks needs none")
-	f.StringVar(&f.level, "log-level", "info", "debug, info, warn or error")
-	f.StringVar(&common.LogFormat, "log-format", "text", strings.Join(LogFormats(), " or "))
+	f.StringVar(&common.HTTPAddress, "http-address", ":8080", "listen address (HOST:PORT) for health probes, Prometheus metrics and the /v1 API")
+	f.StringVar(&common.RedisURL, "redis-url", "", "URL of the Redis that stores scaling state (redis://, redis-sentinel:// or redis-cluster://; rediss for TLS); if empty, state is kept in memory, which supports only one pod; defaults to $"+redisURLVariable)
+	f.StringVar(&common.Instance, "instance", "", "name that separates this cluster's state from other clusters in the same Redis; defaults to the UID of kube-system, or \"default\" without a cluster")
+	f.StringVar(&common.Kubeconfig, "kubeconfig", "", "path to a kubeconfig file; defaults to $"+kubeconfigVariable+", then the pod's service account")
+	f.StringArrayVar(&f.delegates, "delegate", nil, "another external metrics adapter to read from, as NAME=https://HOST[:PORT]; repeatable")
+	f.StringVar(&f.delegatesFile, "delegates-file", "", "YAML file that lists other external metrics adapters with their TLS settings, tokens and routing rules")
+	f.StringSliceVar(&f.allow, "allow-address", nil, "CIDR, IP or host pattern (10.0.0.0/8, 127.0.0.1, *.shop.svc, *) that triggers may connect to; overrides deny rules; repeatable")
+	f.StringSliceVar(&f.deny, "deny-address", nil, "CIDR, IP or host pattern that triggers may not connect to; loopback, link-local and cloud metadata addresses are denied by default; repeatable")
+	f.StringVar(&f.decisions, "decisions", string(httpapi.Local), "access to /v1/policies: local (loopback clients, such as kubectl port-forward), all or off")
+	f.IntVar(&common.MaxPolicies, "max-policies", 200_000, "maximum number of policies (Dashpot triggers and StabilizedMetrics) tracked")
+	f.IntVar(&common.MaxPerNamespace, "max-per-namespace", 0, "maximum number of policies, and of external-push streams, per namespace; 0 means no per-namespace limit")
+	f.DurationVar(&common.ForgetAfter, "forget-after", time.Hour, "evict a policy from memory after this long without a request (10m to 24h; must exceed pollingInterval and the HPA sync period); also extends the expiry of its Redis key")
+	f.StringVar(&common.TLS.Cert, "tls-cert", "", "PEM certificate file for "+server+"; reloaded when it changes")
+	f.StringVar(&common.TLS.Key, "tls-key", "", "PEM private key file for --tls-cert")
+	f.StringVar(&f.tlsVersion, "tls-min-version", tlsVersions[0], "minimum TLS version of the servers: "+strings.Join(tlsVersions, " or "))
+	f.BoolVar(&common.TLS.HTTP, "http-tls", false, "also use --tls-cert for --http-address; no client certificate required")
+	f.StringVar(&f.level, "log-level", "info", "log level: debug, info, warn or error")
+	f.StringVar(&common.LogFormat, "log-format", "text", "log format: "+strings.Join(LogFormats(), " or "))
 	f.BoolVar(&common.Version, "version", false, "print the version and exit")
 	return f
 }
@@ -139,20 +139,20 @@ func (f *Flags) Read(args []string, getenv func(string) string) error {
 	}
 	for _, flag := range []string{"allow-address", "deny-address"} { // such as from a variable that is not set
 		if entries, _ := f.GetStringSlice(flag); f.Changed(flag) && len(entries) == 0 {
-			f.Problem("--%s is empty; leave it out for no entries", flag)
+			f.Problem("--%s is empty; give it a value or omit the flag", flag)
 		}
 	}
 	if o.Addresses, err = egress.Parse(f.allow, f.deny); err != nil {
 		f.problems = append(f.problems, err)
 	}
 	if o.Decisions = httpapi.Audience(f.decisions); !slices.Contains(httpapi.Audiences(), f.decisions) {
-		f.Problem("--decisions is %q; it must be %s", f.decisions, strings.Join(httpapi.Audiences(), ", "))
+		f.Problem("--decisions is %q; it must be one of %s", f.decisions, strings.Join(httpapi.Audiences(), ", "))
 	}
 	if o.LogLevel, err = ParseLevel(f.level); err != nil {
 		f.Problem("--log-level is %q; it must be debug, info, warn or error", f.level)
 	}
 	if f.NArg() > 0 {
-		f.Problem("argument %q is not a flag, and there is nothing else", f.Arg(0))
+		f.Problem("argument %q is not a flag; positional arguments are not supported", f.Arg(0))
 	}
 	f.CheckAddress("http-address", o.HTTPAddress)
 	f.CheckCount("max-policies", o.MaxPolicies)
@@ -170,7 +170,7 @@ func (f *Flags) Read(args []string, getenv func(string) string) error {
 		f.Problem("--tls-min-version is %q; it must be %s", f.tlsVersion, strings.Join(tlsVersions, " or "))
 	}
 	if o.TLS.HTTP && o.TLS.Cert == "" {
-		f.Problem("--http-tls is set without --tls-cert; it is served with that certificate")
+		f.Problem("--http-tls is set without --tls-cert; set --tls-cert and --tls-key")
 	}
 	if formats := LogFormats(); !slices.Contains(formats, o.LogFormat) {
 		f.Problem("--log-format is %q; it must be %s", o.LogFormat, strings.Join(formats, " or "))
@@ -188,7 +188,7 @@ func (f *Flags) CheckAddress(flag, address string) {
 		_, err = strconv.ParseUint(port, 10, 16)
 	}
 	if err != nil {
-		f.Problem("--%s is %q; it must be HOST:PORT or :PORT, the port from 0 (any) to 65535", flag, address)
+		f.Problem("--%s is %q; it must be HOST:PORT or :PORT, with a port from 0 (any free port) to 65535", flag, address)
 	}
 }
 

@@ -27,14 +27,14 @@ func newPolicyCollector(decisions func() []scaling.Decision) *policyCollector {
 	}
 	return &policyCollector{
 		decisions:   decisions,
-		reading:     gauge("reading", "Last reading of the trigger that asks for most replicas."),
-		recommended: gauge("recommended_replicas", "Replicas that the formula gives, before windows and limits."),
-		decided:     gauge("decided_replicas", "Replicas that were decided."),
-		current:     gauge("current_replicas", "Replicas that run."),
-		active:      gauge("active", "1 if the workload is to be awake."),
-		held:        gauge("held", "1 if the count is kept where it is because of a fault."),
-		failing:     gauge("failing", "1 if no decision can be served."),
-		degraded:    gauge("degraded", "1 if the store or the API server does not answer; counts with a behavior then only rise."),
+		reading:     gauge("reading", "Latest metric value of the trigger with the highest replica recommendation."),
+		recommended: gauge("recommended_replicas", "Recommended replicas, before stabilization windows, scaling policies and bounds."),
+		decided:     gauge("decided_replicas", "Desired replicas, after stabilization windows, scaling policies and bounds."),
+		current:     gauge("current_replicas", "Current replicas of the scale target."),
+		active:      gauge("active", "1 if the workload is reported as active, 0 if it may scale to zero."),
+		held:        gauge("held", "1 if the replica count is held because of a failure."),
+		failing:     gauge("failing", "1 if the last request returned an error instead of a metric value."),
+		degraded:    gauge("degraded", "1 if the state store or the Kubernetes API server is unavailable. Triggers with a behavior then do not scale down."),
 	}
 }
 

@@ -75,6 +75,8 @@ func TestReadyEndsAHungCheck(t *testing.T) {
 // A Redis that is away is one line, however often it is asked and whatever the attempts
 // say; what it answers is another.
 func TestAwaitTellsACauseOnce(t *testing.T) {
+	stopped := redistest.Start(t)
+	stopped.Kill()
 	answering := redistest.Start(t, redistest.WithArgs("--requirepass", "secret")).Addr()
 	synctest.Test(t, func(t *testing.T) {
 		var stores []Records
@@ -88,7 +90,7 @@ func TestAwaitTellsACauseOnce(t *testing.T) {
 			stores = append(stores, records)
 			return records.Check()
 		}
-		away := store("redis://127.0.0.1:1")
+		away := store(stopped.URL())
 		probes := NewProbes()
 		var out bytes.Buffer
 		ready := make(chan bool, 1)
@@ -97,7 +99,7 @@ func TestAwaitTellsACauseOnce(t *testing.T) {
 			checks []Check
 			want   string // of the one line; empty for none
 		}{
-			{"Redis is away", []Check{away}, "store: ping Redis: dial tcp 127.0.0.1:1: connect: connection refused"},
+			{"Redis is away", []Check{away}, "connection refused"},
 			{"the cluster too", []Check{{"cluster", func(context.Context) error { return errors.New("not listed") }}, away}, "cluster: not listed"},
 			{"Redis knows another password", []Check{store("redis://:wrong@" + answering)}, "store: ping Redis: WRONGPASS"},
 			{"Redis is away again", []Check{away}, "store: ping Redis"},

@@ -20,7 +20,7 @@ type Records struct {
 
 // errUnanswered is what is wrong when Redis does not answer, whoever finds out: a
 // connection that fails, or the store, which does not even try each time.
-var errUnanswered = errors.New("no answer from Redis")
+var errUnanswered = errors.New("no response from Redis")
 
 // unanswered is errUnanswered in the words of one attempt.
 type unanswered struct{ error }

@@ -109,7 +109,7 @@ func (c *Certificates) Run(ctx context.Context, log *slog.Logger) {
 		changed, err := c.reload()
 		switch {
 		case err != nil && err.Error() != lastFailure:
-			log.Error("certificates not reloaded; the former ones stay", "error", err)
+			log.Error("certificates not reloaded; still serving the previous ones", "error", err)
 			lastFailure = err.Error()
 		case err == nil && changed:
 			log.Info("certificates reloaded", "cert", c.options.Cert)
@@ -159,7 +159,7 @@ func (c *Certificates) read() ([][]byte, error) {
 func (c *Certificates) use(content [][]byte) (*loaded, error) {
 	pair, err := tls.X509KeyPair(content[0], content[1])
 	if err != nil {
-		return nil, fmt.Errorf("use certificate and key: %w", err)
+		return nil, fmt.Errorf("load --tls-cert and --tls-key: %w", err)
 	}
 	plain := &tls.Config{MinVersion: c.options.MinVersion, Certificates: []tls.Certificate{pair}}
 	if len(content) == 2 {
@@ -168,7 +168,7 @@ func (c *Certificates) use(content [][]byte) (*loaded, error) {
 	mutual := plain.Clone()
 	mutual.ClientCAs = x509.NewCertPool()
 	if !mutual.ClientCAs.AppendCertsFromPEM(content[2]) {
-		return nil, errors.New("use client authorities: the file holds no PEM certificate")
+		return nil, errors.New("load --tls-client-ca: the file contains no PEM certificate")
 	}
 	mutual.ClientAuth = tls.RequireAndVerifyClientCert
 	return &loaded{content, mutual, plain}, nil
