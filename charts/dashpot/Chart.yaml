@@ -1,10 +1,10 @@
 apiVersion: v2
 name: dashpot
-description: Windows, rate policies and scale to zero for KEDA and native HPAs, with a memory that survives restarts
+description: Stabilization windows, scaling policies and rate-limited scale to zero for KEDA and HPAs, with state that survives restarts
 type: application
 version: 0.1.0
 appVersion: "0.1.0"
-# The pods wait before they end by the lifecycle action sleep, which 1.30 has by default.
+# The pods use the preStop sleep action, which is enabled by default since 1.30.
 kubeVersion: ">=1.30.0-0"
 home: https://github.com/dashpot-project/dashpot
 sources:

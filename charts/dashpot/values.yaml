@@ -1,247 +1,247 @@
 # Comments that begin with "# --" become the table in README.md:
 #   cd test/chart && go test . -run TestReadme -update
 
-# -- Replaces the chart's name in the names of objects.
+# -- Overrides the chart name in object names.
 nameOverride: ""
-# -- Replaces release and chart name in the names of objects. `dashpot` gives `dashpot-scaler`, as in the documentation.
+# -- Overrides the whole prefix of object names. `dashpot` gives `dashpot-scaler`, the name used in the docs.
 fullnameOverride: ""
-# -- Secrets to pull images with, as `[{name: …}]`.
+# -- Image pull Secrets, as `[{name: …}]`.
 imagePullSecrets: []
-# -- What tells this cluster from others on the same Redis; empty is the UID of `kube-system`.
+# -- Separates this cluster's state from other clusters in the same Redis. Defaults to the UID of `kube-system`.
 instance: ""
 # -- `debug`, `info`, `warn` or `error`.
 logLevel: info
 # -- `text` or `json`.
 logFormat: json
-# -- Labels of all objects.
+# -- Labels added to all objects.
 additionalLabels: {}
-# -- Oldest version of TLS that is spoken: `1.3` or `1.2`.
+# -- Minimum TLS version of Dashpot's servers: `1.3` or `1.2`.
 tlsMinVersion: "1.3"
-# -- Serve the HTTP port (probes, metrics, `/v1`) with each program's certificate too; the scaler's is `scaler.tls`.
+# -- Use TLS on the HTTP port (probes, metrics, `/v1`). The scaler then requires `scaler.tls.existingSecret`.
 httpTLS: false
 
-# Where records are kept, so that all replicas and their successors share one memory. One of
-# the three is required, unless each program has one replica: then records are in its memory.
+# The Redis that stores scaling state. Set one of url, existingSecret and trial.enabled.
+# Without Redis, state is kept in memory and replicaCount must be 1.
 redis:
-  # -- URL without a password, such as `redis://redis.shop:6379`; also redis-sentinel, redis-cluster, and rediss… with TLS.
+  # -- State store URL without a password, such as `redis://redis.shop:6379`. Other schemes: `redis-sentinel`, `redis-cluster`, and `rediss…` for TLS.
   url: ""
-  # -- Name of a Secret of the release's namespace that holds the URL, with its password.
+  # -- Secret in the release namespace that holds the whole URL, including the password.
   existingSecret: ""
-  # -- The entry of that Secret.
+  # -- Key of the URL in that Secret.
   existingSecretKey: url
   trial:
-    # -- Run a Redis of the chart's own. **For trials only**: one node, no password, and records are gone with its pod or volume.
+    # -- Deploy a Redis **for evaluation only**: one node, no password. State is lost with its pod or volume.
     enabled: false
     image:
-      # -- Image of the trial Redis.
+      # -- Image repository.
       repository: docker.io/valkey/valkey
-      # -- Its tag.
+      # -- Image tag.
       tag: 8.1-alpine
-      # -- Its pull policy.
+      # -- Image pull policy.
       pullPolicy: IfNotPresent
-    # -- Size of a volume claim, such as `1Gi`; empty keeps records in the pod only.
+    # -- PersistentVolumeClaim size, such as `1Gi`. If empty, state is not persisted.
     storage: ""
-    # -- Resources of the trial Redis.
+    # -- Resource requests and limits.
     resources:
       requests: {cpu: 50m, memory: 64Mi}
       limits: {memory: 256Mi}
 
 # The external scaler, which KEDA calls.
 scaler:
-  # -- Run the scaler.
+  # -- Deploy the KEDA external scaler.
   enabled: true
-  # -- Replicas of the scaler. KEDA spreads its calls over them.
+  # -- Number of pods. More than one requires Redis.
   replicaCount: 2
   image:
-    # -- Image of the scaler.
+    # -- Image repository.
     repository: ghcr.io/dashpot-project/scaler
-    # -- Its tag; empty is the chart's appVersion.
+    # -- Image tag. Defaults to the chart's appVersion.
     tag: ""
-    # -- Its pull policy.
+    # -- Image pull policy.
     pullPolicy: IfNotPresent
-  # -- Resources of the scaler. Idle it takes 20 MiB; each policy adds 16 KiB, 6 of them estimated, and each push stream 45 KiB: 30,000 policies are 470 MiB, 10,000 streams 430 MiB.
+  # -- Resource requests and limits. See [sizing](../../docs/operations/high-availability.md).
   resources:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 1Gi}
-  # -- Push streams that are kept open at most, per replica: as many as the memory above is enough for.
+  # -- Maximum open `external-push` streams per pod. Raise the memory limit with it.
   maxStreams: 10000
-  # -- Policies that are taken on at most, per replica: as many as the memory above is enough for, beside the streams.
+  # -- Maximum policies (Dashpot triggers and StabilizedMetrics) per pod. Raise the memory limit with it.
   maxPolicies: 30000
   tls:
-    # -- Secret with `tls.crt`, `tls.key` and, for `mutual`, `ca.crt` to serve KEDA with ([tls.md](../../docs/tls.md)); empty is without TLS.
+    # -- Secret with `tls.crt`, `tls.key` and, for [mTLS](../../docs/tasks/mtls.md), `ca.crt`. If empty, gRPC is plaintext.
     existingSecret: ""
-    # -- Refuse who shows no certificate of an authority in `ca.crt`.
+    # -- With TLS, require a client certificate signed by a CA in `ca.crt`.
     mutual: true
-  # -- Other servers of external metrics, for triggers of type `external-metric`. Entries as in `adapter.delegates`.
+  # -- Adapters that `external-metric` triggers read from. Same format as `adapter.delegates`.
   delegates: []
   serviceAccount:
-    # -- Create the scaler's ServiceAccount.
+    # -- Create the ServiceAccount.
     create: true
-    # -- Its name; empty is that of the Deployment.
+    # -- ServiceAccount name. Defaults to the Deployment name.
     name: ""
-    # -- Its annotations.
+    # -- ServiceAccount annotations.
     annotations: {}
   podDisruptionBudget:
-    # -- Let an eviction take one replica of the scaler at a time.
+    # -- Create a PodDisruptionBudget.
     enabled: true
-    # -- How many may be away.
+    # -- Pods that may be unavailable during evictions.
     maxUnavailable: 1
-  # -- Empty spreads the scaler over nodes and zones, where that is possible.
+  # -- Defaults to a best-effort spread across nodes and zones.
   topologySpreadConstraints: []
-  # -- Labels of nodes for the scaler.
+  # -- Node selector.
   nodeSelector: {}
-  # -- Tolerations of the scaler.
+  # -- Tolerations.
   tolerations: []
-  # -- Affinity of the scaler.
+  # -- Affinity rules.
   affinity: {}
-  # -- Priority class of the scaler.
+  # -- PriorityClass name.
   priorityClassName: ""
-  # -- Annotations of the scaler's pods.
+  # -- Pod annotations.
   podAnnotations: {}
-  # -- Labels of the scaler's pods.
+  # -- Pod labels.
   podLabels: {}
-  # -- More arguments of the scaler, such as `--deny-address` and `--decisions=off` ([security.md](../../docs/security.md#addresses)).
+  # -- Additional [flags](../../docs/reference/flags.md), such as `--deny-address`.
   extraArgs: []
-  # -- More environment variables of the scaler.
+  # -- Additional environment variables.
   extraEnv: []
-  # -- More volumes of the scaler's pods.
+  # -- Additional volumes.
   extraVolumes: []
-  # -- More mounts of the scaler's container.
+  # -- Additional volume mounts.
   extraVolumeMounts: []
 
-# The server of external metrics, which native HPAs ask. A cluster has room for one.
+# The external metrics adapter, for HPAs without KEDA. A cluster can register only one.
 adapter:
-  # -- Run the adapter.
+  # -- Deploy the external metrics adapter.
   enabled: false
-  # -- Replicas of the adapter.
+  # -- Number of pods. More than one requires Redis.
   replicaCount: 2
   image:
-    # -- Image of the adapter.
+    # -- Image repository.
     repository: ghcr.io/dashpot-project/adapter
-    # -- Its tag; empty is the chart's appVersion.
+    # -- Image tag. Defaults to the chart's appVersion.
     tag: ""
-    # -- Its pull policy.
+    # -- Image pull policy.
     pullPolicy: IfNotPresent
-  # -- Resources of the adapter.
+  # -- Resource requests and limits.
   resources:
     requests: {cpu: 50m, memory: 128Mi}
     limits: {memory: 512Mi}
-  # -- Policies that are taken on at most, per replica: as many as the memory above is enough for.
+  # -- Maximum policies (Dashpot triggers and StabilizedMetrics) per pod. Raise the memory limit with it.
   maxPolicies: 20000
-  # -- API group to serve. Another than that of HPAs is for a look at the adapter beside the present server.
+  # -- API group to serve. HPAs use only the default; choose another to test next to an existing adapter.
   apiGroup: external.metrics.k8s.io
   apiService:
-    # -- Create the APIService `v1beta1.<apiGroup>`, by which the API server finds the adapter.
+    # -- Create the APIService `v1beta1.<apiGroup>`.
     create: true
-    # -- Take the place of another server that has it now. **Its metrics are gone then**, KEDA's too.
+    # -- Replace another adapter's APIService, including KEDA's. **HPAs lose that adapter's metrics** unless it is a delegate.
     takeOver: false
-  # -- Other servers of external metrics behind the adapter, each with the keys of a delegates file ([operating.md](../../docs/operating.md#other-adapters)), and `ca`, its authority as PEM text.
+  # -- [Other adapters](../../docs/tasks/other-adapters.md) to forward requests to. Entries take the keys of a delegates file, plus `ca` (PEM text).
   delegates: []
   serviceAccount:
-    # -- Create the adapter's ServiceAccount.
+    # -- Create the ServiceAccount.
     create: true
-    # -- Its name; empty is that of the Deployment.
+    # -- ServiceAccount name. Defaults to the Deployment name.
     name: ""
-    # -- Its annotations.
+    # -- ServiceAccount annotations.
     annotations: {}
   podDisruptionBudget:
-    # -- Let an eviction take one replica of the adapter at a time.
+    # -- Create a PodDisruptionBudget.
     enabled: true
-    # -- How many may be away.
+    # -- Pods that may be unavailable during evictions.
     maxUnavailable: 1
-  # -- Empty spreads the adapter over nodes and zones, where that is possible.
+  # -- Defaults to a best-effort spread across nodes and zones.
   topologySpreadConstraints: []
-  # -- Labels of nodes for the adapter.
+  # -- Node selector.
   nodeSelector: {}
-  # -- Tolerations of the adapter.
+  # -- Tolerations.
   tolerations: []
-  # -- Affinity of the adapter.
+  # -- Affinity rules.
   affinity: {}
-  # -- Priority class of the adapter.
+  # -- PriorityClass name.
   priorityClassName: ""
-  # -- Annotations of the adapter's pods.
+  # -- Pod annotations.
   podAnnotations: {}
-  # -- Labels of the adapter's pods.
+  # -- Pod labels.
   podLabels: {}
-  # -- More arguments of the adapter, as those of the scaler.
+  # -- Additional [flags](../../docs/reference/flags.md), such as `--deny-address`.
   extraArgs: []
-  # -- More environment variables of the adapter.
+  # -- Additional environment variables.
   extraEnv: []
-  # -- More volumes of the adapter's pods.
+  # -- Additional volumes.
   extraVolumes: []
-  # -- More mounts of the adapter's container.
+  # -- Additional volume mounts.
   extraVolumeMounts: []
 
-# The certificate that the adapter serves with. Without a choice Helm makes one that lasts ten
-# years, and keeps it.
+# The adapter's serving certificate. By default Helm generates one that is valid for ten
+# years and reuses it on upgrade.
 certificates:
-  # -- Secret with `tls.crt` and `tls.key` for the adapter; `caBundle` says who signed it.
+  # -- Secret with the adapter's `tls.crt` and `tls.key`. Also set `caBundle`.
   existingSecret: ""
-  # -- PEM text of the authority of `existingSecret`.
+  # -- CA certificate (PEM text) that signed `existingSecret`.
   caBundle: ""
   certManager:
-    # -- Let cert-manager make the certificate and renew it.
+    # -- Issue and renew the adapter's certificate with cert-manager.
     enabled: false
-    # -- Its issuer, as `{name: …, kind: …, group: …}`; empty makes an authority for this release.
+    # -- Issuer, as `{name: …, kind: …, group: …}`. Defaults to a self-signed CA for this release.
     issuerRef: {}
-    # -- How long a certificate is good.
+    # -- Certificate lifetime.
     duration: 2160h
-    # -- How long before its end it is renewed.
+    # -- Time before expiry at which the certificate is renewed.
     renewBefore: 720h
 
 rbac:
   # -- Create roles and bindings.
   create: true
-  # -- Allow triggers of type `cpu` and `memory` to read pods, what they use, and which belong to a target.
+  # -- Grant read access to pods, pod metrics and scale subresources. Required by `cpu` and `memory` triggers.
   podMetrics: false
-  # -- Namespaces whose Secrets a StabilizedMetric's `secretRef` may name; `["*"]` is all.
+  # -- Namespaces in which Dashpot may read Secrets, for a StabilizedMetric's `secretRef`. `["*"]` means all.
   secretNamespaces: []
-  # -- Let the roles view, edit and admin of Kubernetes see StabilizedMetrics, the latter two write them.
+  # -- Add StabilizedMetrics to the default `view` (read), `edit` and `admin` (write) roles.
   aggregateToDefaultRoles: false
 
-# -- Security context of pods. For OpenShift, which chooses the user, set `runAsUser` and `runAsGroup` to `null`.
+# -- Pod security context. On OpenShift, set `runAsUser` and `runAsGroup` to `null`.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532
   runAsGroup: 65532
   seccompProfile: {type: RuntimeDefault}
-# -- Security context of containers.
+# -- Container security context.
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
 networkPolicy:
-  # -- Admit to the scaler KEDA alone, to the adapter's metrics everybody (the API server is no pod), and to the HTTP port whom `httpFrom` says.
+  # -- Create NetworkPolicies that limit the gRPC port to `kedaNamespace` and the HTTP port to `httpFrom`. The adapter's HTTPS port stays open.
   enabled: false
   # -- Namespace of KEDA.
   kedaNamespace: keda
-  # -- Peers that may use the HTTP port (metrics, `/v1`, pokes), as in a NetworkPolicy. Kubelets' probes pass anyway.
+  # -- NetworkPolicy peers allowed on the HTTP port (metrics, `/v1`). Kubelet probes are not affected.
   httpFrom: []
-  # -- Egress rules of both programs; empty allows all: a source may be anywhere. If there are any, DNS, the API server, Redis and all sources have to be among them.
+  # -- Egress rules. Empty allows all. Rules must cover DNS, the API server, Redis and every source.
   egress: []
 
 prometheus:
   serviceMonitor:
-    # -- Create ServiceMonitors of the Prometheus Operator.
+    # -- Create Prometheus Operator ServiceMonitors.
     enabled: false
-    # -- Their labels, by which a Prometheus finds them.
+    # -- Labels for the Prometheus `serviceMonitorSelector`.
     labels: {}
-    # -- How often to scrape.
+    # -- Scrape interval.
     interval: 30s
-    # -- With `httpTLS`, how Prometheus checks the certificate, as in a ServiceMonitor: `ca` and `serverName`, or `insecureSkipVerify`. It is one for both programs: with both, each needs a certificate with the names of both ([tls.md](../../docs/tls.md#the-http-port)).
+    # -- Required with `httpTLS`: `ca` and `serverName`, or `insecureSkipVerify`. Scaler and adapter share it, so both certificates must cover `serverName`.
     tlsConfig: {}
   rules:
     # -- Create a PrometheusRule with alerts.
     enabled: false
-    # -- Its labels, by which a Prometheus finds it.
+    # -- Labels for the Prometheus `ruleSelector`.
     labels: {}
 
 grafana:
   dashboard:
     # -- Create a ConfigMap with a dashboard.
     enabled: false
-    # -- Its labels, by which Grafana's sidecar finds it.
+    # -- Labels that the Grafana sidecar selects.
     labels: {grafana_dashboard: "1"}
-    # -- Its annotations, such as the sidecar's folder.
+    # -- ConfigMap annotations, such as the sidecar's folder.
     annotations: {}

@@ -1,4 +1,4 @@
-# Where you come from: KEDA's own cron trigger: 4 workers while the shop is open.
+# Before migration: KEDA's cron trigger runs 4 workers during opening hours.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,6 +1,6 @@
-# The same, moved over by two lines: type becomes external-push, and scalerAddress and
-# source are added. Counts stay what they were; the workload wakes at the minute,
-# and not at the poll after it.
+# keda.yaml migrated to Dashpot in pass-through mode: change type, and add scalerAddress and
+# source. The HPA receives the same metric value. With external-push, activation does not wait
+# for KEDA's next poll.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,4 +1,4 @@
-# Where you come from: KEDA's own metrics-api trigger: orders that wait, from a server's JSON.
+# Before migration: KEDA's metrics-api trigger reads pending orders from a JSON endpoint.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

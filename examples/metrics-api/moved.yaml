@@ -1,6 +1,6 @@
-# The same, moved over by two lines: type becomes external-push, and scalerAddress and
-# source are added. Counts stay what they were; waking waits for a reading,
-# which is taken once per interval, and no longer for a poll as well.
+# keda.yaml migrated to Dashpot in pass-through mode: change type, and add scalerAddress and
+# source. The HPA receives the same metric value. Dashpot reads the endpoint once per interval
+# and pushes activation to KEDA.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

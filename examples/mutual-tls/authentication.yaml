@@ -1,5 +1,5 @@
-# What KEDA shows to Dashpot, and by what authority it knows it: the entries of the Secret
-# dashpot-client in the ScaledObject's namespace, as docs/tls.md makes it.
+# KEDA's client certificate and the CA that verifies Dashpot. Create the Secret dashpot-client
+# in the ScaledObject's namespace as described in docs/tasks/mtls.md.
 apiVersion: keda.sh/v1alpha1
 kind: TriggerAuthentication
 metadata:

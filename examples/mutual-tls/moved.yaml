@@ -1,4 +1,4 @@
-# Pass-through as in redis-list/moved.yaml, over mutual TLS. The workload is redis-list's.
+# ../redis-list/moved.yaml with mTLS between KEDA and Dashpot. Uses the same workload.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
@@ -13,7 +13,7 @@ spec:
     authenticationRef:
       name: dashpot-client
     metadata:
-      scalerAddress: dashpot-scaler.dashpot:9090 # the certificate has to be for this name
+      scalerAddress: dashpot-scaler.dashpot:9090 # must match a name in the server certificate
       source: redis
       address: redis.shop:6379
       listName: jobs

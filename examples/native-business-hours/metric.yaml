@@ -1,7 +1,7 @@
-# 4 workers while the shop is open, one for every 5 orders that wait, and as many as keep the
-# CPU at 80 % of what they request: the largest of the three decides. At night, with nothing
-# to do, it glides to zero; cpu neither wakes a workload nor keeps it awake. The chart needs
-# rbac.podMetrics=true for cpu: without it that trigger fails, and nothing shrinks.
+# The highest of three recommendations applies: 4 workers during opening hours, one per 5
+# pending orders, and 80% CPU utilization. CPU does not keep a workload active, so it scales
+# to zero at night. The cpu trigger requires the chart value rbac.podMetrics=true; without it
+# the trigger fails and blocks scale-down.
 apiVersion: dashpot.dev/v1alpha1
 kind: StabilizedMetric
 metadata:

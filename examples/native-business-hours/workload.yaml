@@ -1,4 +1,4 @@
-# The workload, without replicas. A trigger of type cpu needs the request.
+# The HPA manages replicas. The cpu trigger requires a CPU request.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

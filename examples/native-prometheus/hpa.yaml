@@ -1,5 +1,5 @@
-# The HPA reads the StabilizedMetric of its namespace by its name, and passes counts on
-# untouched: tolerance 0, no windows, any jump.
+# The HPA refers to the StabilizedMetric by name. Its own stabilization windows and rate
+# limits are turned off, because Dashpot applies them.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:

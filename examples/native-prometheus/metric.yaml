@@ -1,5 +1,5 @@
-# Requests per second over two minutes, 50 for each replica. What the last 5 minutes asked
-# for is kept, whatever restarts meanwhile.
+# One replica per 50 requests per second, averaged over two minutes. Dashpot keeps the highest
+# recommendation of the last 5 minutes, also across restarts.
 apiVersion: dashpot.dev/v1alpha1
 kind: StabilizedMetric
 metadata:
@@ -11,7 +11,7 @@ spec:
       serverAddress: http://prometheus.monitoring:9090
       query: sum(rate(http_requests_total{app="web"}[2m]))
       threshold: "50"
-      ignoreNullValues: "false"   # no series is a fault, not a quiet service
+      ignoreNullValues: "false"   # treat an empty result as an error, not as 0
   behavior:
     scaleDown:
       stabilizationWindowSeconds: 300

@@ -1,4 +1,4 @@
-# The workload: a service that always runs at least two replicas.
+# Example service. The HPA keeps at least two replicas.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

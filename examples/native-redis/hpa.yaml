@@ -1,6 +1,6 @@
-# The HPA reads the StabilizedMetric of its namespace by its name, and passes counts on
-# untouched: tolerance 0, no windows, any jump. minReplicas 0 needs Kubernetes 1.37, or the
-# feature gate HPAScaleToZero.
+# The HPA refers to the StabilizedMetric by name. Its own stabilization windows and rate
+# limits are turned off, because Dashpot applies them. minReplicas: 0 requires Kubernetes 1.37
+# or the HPAScaleToZero feature gate; otherwise set it to 1.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:

@@ -1,6 +1,5 @@
-# What the number of replicas follows from: one worker for 5 jobs. Dashpot applies the
-# behavior, remembers it across restarts, and glides to zero: 25 % per minute down to 1,
-# and to 0 when there has been no job for 5 minutes.
+# One worker per 5 jobs. Dashpot scales down by 25% per minute to 1 replica, and to zero once
+# the list has been empty for 5 minutes.
 apiVersion: dashpot.dev/v1alpha1
 kind: StabilizedMetric
 metadata:
@@ -13,7 +12,7 @@ spec:
       listName: jobs
       listLength: "5"
     secretRef:
-      name: redis-auth      # its entry password
+      name: redis-auth      # a Secret with the key "password"
   cooldownPeriod: 300
   behavior:
     scaleUp:

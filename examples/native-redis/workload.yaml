@@ -1,5 +1,5 @@
-# The workload. replicas is left out, which means 1 at first: an HPA wakes only a zero
-# that it wrote itself, so a Deployment that starts with 0 would stay there.
+# replicas is omitted and defaults to 1. Do not start at 0: an HPA scales up from zero only if
+# it scaled the workload to zero itself.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

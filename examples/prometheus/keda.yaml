@@ -1,4 +1,4 @@
-# Where you come from: KEDA's own prometheus trigger.
+# Before migration: KEDA's prometheus trigger.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,6 +1,5 @@
-# The same, moved over by two lines: type becomes external, and scalerAddress and source
-# are added. Counts stay what they were; a Prometheus that is down no longer matters to
-# what runs.
+# keda.yaml migrated to Dashpot in pass-through mode: change type, and add scalerAddress and
+# source. The HPA receives the same metric value.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

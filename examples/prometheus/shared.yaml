@@ -1,5 +1,5 @@
-# The policy of a StabilizedMetric, here that of ../native-prometheus/metric.yaml, followed
-# by a ScaledObject of its namespace. The HPA gets the behavior of stabilised.yaml.
+# A ScaledObject that uses a StabilizedMetric in its namespace, here
+# ../native-prometheus/metric.yaml. The HPA behavior is the same as in stabilised.yaml.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,5 +1,5 @@
-# Stabilised: what the last 5 minutes asked for is kept, whatever restarts meanwhile. The
-# HPA passes counts on untouched.
+# Stabilized mode: Dashpot keeps the highest recommendation of the last 5 minutes, also across
+# restarts. The HPA's own windows and rate limits are turned off.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,4 +1,4 @@
-# The workload of these examples.
+# Example workload. Any resource with a scale subresource works.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Where you come from: KEDA's own redis trigger.
+# Before migration: KEDA's redis trigger.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

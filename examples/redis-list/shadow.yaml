@@ -1,5 +1,5 @@
-# The step between moved and stabilised: Dashpot decides by the behavior and reports it, but
-# sends what it would send without. Counts stay what they were.
+# Shadow mode previews a behavior: Dashpot reports the desired replicas it would choose, but
+# still sends the raw metric value to the HPA.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

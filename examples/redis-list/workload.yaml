@@ -1,11 +1,11 @@
-# The workload of these examples: anything with a scale subresource will do.
+# Example workload. Any resource with a scale subresource works.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: worker
   labels: {app: worker}
 spec:
-  replicas: 0 # begins asleep; leave this out of a manifest of yours, or each apply stops all pods
+  replicas: 0 # omit this in your own manifest, or every apply scales it to zero
   selector:
     matchLabels: {app: worker}
   template:

@@ -1,6 +1,6 @@
-# lagCount counts what the group has not been given yet, so a stream can wake an empty
-# workload; pendingEntriesCount counts what was given and not acknowledged, and cannot.
-# Where you come from: KEDA's own redis-streams trigger.
+# Before migration: KEDA's redis-streams trigger. lagCount counts undelivered entries, so it
+# can scale from zero. pendingEntriesCount counts delivered, unacknowledged entries, so it
+# cannot.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,7 +1,6 @@
-# lagCount counts what the group has not been given yet, so a stream can wake an empty
-# workload; pendingEntriesCount counts what was given and not acknowledged, and cannot.
-# The same, moved over by two lines: type becomes external-push, and scalerAddress
-# and source are added. Counts stay what they were; waking no longer waits for a poll.
+# keda.yaml migrated to Dashpot in pass-through mode: change type, and add scalerAddress and
+# source. The HPA receives the same metric value. With external-push, activation does not wait
+# for KEDA's next poll.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

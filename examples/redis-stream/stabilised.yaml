@@ -1,8 +1,6 @@
-# lagCount counts what the group has not been given yet, so a stream can wake an empty
-# workload; pendingEntriesCount counts what was given and not acknowledged, and cannot.
-# Stabilised: Dashpot applies the behavior, remembers it across restarts, and glides
-# to zero. The HPA passes counts on untouched. KEDA's own cooldownPeriod, two polling
-# intervals, starts when Dashpot's is over.
+# Stabilized mode: Dashpot applies the trigger's behavior, keeps its state across restarts and
+# rate-limits the scale-down to zero. The HPA's own windows and rate limits are turned off.
+# KEDA's cooldownPeriod starts after the trigger's cooldownPeriod ends.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -197,7 +197,7 @@ func TestUnusableFilesAreErrors(t *testing.T) {
 	}{
 		{"key of another certificate", certtest.Pair{Cert: good.Cert, Key: other.Key}, "", "private key does not match"},
 		{"no certificate", certtest.Pair{Cert: []byte("text"), Key: good.Key}, "", "load --tls-cert and --tls-key"},
-		{"authority that is none", good, "text", "holds no PEM certificate"},
+		{"authority that is none", good, "text", "contains no PEM certificate"},
 	}
 	for _, test := range tests {
 		files := newFiles(t, test.pair)

@@ -1,4 +1,4 @@
-// Package chart tests charts/dashpot with Helm itself: what it renders, what it refuses,
-// and, with the tag e2e, that a real API server takes it. It is a module of its own, so that
-// nobody who uses Dashpot depends on Helm.
+// Package chart tests charts/dashpot with Helm: rendering, validation and, with the e2e
+// tag, installation on a real API server. It is a separate module to keep Helm out of
+// Dashpot's dependencies.
 package chart

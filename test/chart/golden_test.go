@@ -7,6 +7,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,9 +15,10 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files and the README's table")
 
-// TestGolden: what is installed for each value set is what a person has looked at.
+// TestGolden makes changes to the rendered manifests visible in review. The other value sets
+// mostly repeat these two; TestValueSetsRenderTheirFeatures checks what they add.
 func TestGolden(t *testing.T) {
-	for _, set := range sets() {
+	for _, set := range []string{"defaults", "everything"} {
 		t.Run(set, func(t *testing.T) {
 			r := renderSet(t, set)
 			got := strings.TrimSpace(masked(t, r.Manifest)) + "\n---\n# NOTES\n" + commented(r.Info.Notes)
@@ -33,23 +35,35 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// masked takes out of a manifest what nobody would read: the dashboard, which is a file of
-// its own, and the certificate that Helm makes anew each time, after a look at it.
+// masked replaces the dashboard, which has its own file, with a placeholder.
 func masked(t *testing.T, manifest string) string {
 	t.Helper()
+	manifest = regexp.MustCompile(`\n+---\n`).ReplaceAllString(manifest, "\n---\n") // varies by Helm version
 	dashboard := read(t, filepath.Join(chartDir, "dashboards", "dashpot.json"))
-	manifest = strings.ReplaceAll(manifest, indented(dashboard, "    "), "    (dashboards/dashpot.json)")
-	for _, o := range objects(t, manifest) {
-		if o.GetKind() != "Secret" {
-			continue
-		}
-		data, _ := o.Object["data"].(map[string]any)
-		checkCertificate(t, decoded(t, data["ca.crt"]), decoded(t, data["tls.crt"]), "dashpot-adapter.dashpot.svc")
-		for _, entry := range []string{"ca.crt", "tls.crt", "tls.key"} {
-			manifest = strings.ReplaceAll(manifest, data[entry].(string), "(made by Helm: "+entry+")")
+	return strings.ReplaceAll(manifest, indented(dashboard, "    "), "    (dashboards/dashpot.json)")
+}
+
+func TestValueSetsRenderTheirFeatures(t *testing.T) {
+	for set, wants := range map[string][]string{
+		"delegation": {"caFile: /etc/dashpot/delegates/keda.crt", "keda.crt: ", "checksum/delegates"},
+		"native":     {"resources: [secrets]", "apiGroups: [metrics.k8s.io]"},
+		"trial":      {"value: redis://dashpot-trial-redis:6379", "volumeClaimTemplates:", "kind: NetworkPolicy"},
+		"monitored":  {"selfSigned: {}", "inject-ca-from: dashpot/dashpot-adapter", "release: kube-prometheus-stack", "grafana_folder: Autoscaling"},
+	} {
+		manifest := renderSet(t, set).Manifest
+		for _, want := range wants {
+			if !strings.Contains(manifest, want) {
+				t.Errorf("%s: manifest lacks %q", set, want)
+			}
 		}
 	}
-	return manifest
+}
+
+func TestGeneratedCertificateMatchesAPIService(t *testing.T) {
+	all := objects(t, renderSet(t, "native").Manifest)
+	data, _ := find(all, "Secret", "dashpot-adapter-tls").Object["data"].(map[string]any)
+	spec, _ := find(all, "APIService", "v1beta1.external.metrics.k8s.io").Object["spec"].(map[string]any)
+	checkCertificate(t, decoded(t, spec["caBundle"]), decoded(t, data["tls.crt"]), "dashpot-adapter.dashpot.svc")
 }
 
 // checkCertificate wants that the API server would accept a certificate for years.

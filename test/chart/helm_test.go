@@ -87,13 +87,20 @@ func render(t *testing.T, args ...string) (rendering, error) {
 	return r, nil
 }
 
+// rendered caches a rendering per value set, because many tests read the same ones.
+var rendered sync.Map
+
 // renderSet renders one of the value sets of testdata/sets.
 func renderSet(t *testing.T, set string) rendering {
 	t.Helper()
+	if r, ok := rendered.Load(set); ok {
+		return r.(rendering)
+	}
 	r, err := render(t, "--values="+setPath(set))
 	if err != nil {
 		t.Fatal(err)
 	}
+	rendered.Store(set, r)
 	return r
 }
 

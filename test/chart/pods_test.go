@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -168,6 +169,10 @@ func fullName(set string) string {
 	return release
 }
 
+// gcflags matches the compiler flags in GOFLAGS. This module is compiled with flags that save
+// time; the programs must be built without them to share the main module's build cache.
+var gcflags = regexp.MustCompile(`'-gcflags=[^']*'|-gcflags=\S*`)
+
 // build builds programs of cmd as the main module has them, and returns their paths.
 func build(t *testing.T, names ...string) map[string]string {
 	t.Helper()
@@ -177,6 +182,7 @@ func build(t *testing.T, names ...string) map[string]string {
 		paths[name] = filepath.Join(dir, name)
 		cmd := exec.CommandContext(t.Context(), "go", "build", "-o", paths[name], "./cmd/"+name)
 		cmd.Dir = "../.."
+		cmd.Env = append(os.Environ(), "GOFLAGS="+gcflags.ReplaceAllString(os.Getenv("GOFLAGS"), ""))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("build the %s: %v\n%s", name, err, out)
 		}

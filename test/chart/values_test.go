@@ -67,7 +67,7 @@ const tableBegin, tableEnd = "<!-- values -->\n", "<!-- end -->"
 // TestReadme: the README's table is that of values.yaml.
 func TestReadme(t *testing.T) {
 	var table strings.Builder
-	table.WriteString("| value | default | meaning |\n|---|---|---|\n")
+	table.WriteString("| Value | Default | Description |\n|---|---|---|\n")
 	for _, v := range values(t) {
 		fmt.Fprintf(&table, "| `%s` | `%s` | %s |\n", v.key, v.standard, strings.ReplaceAll(v.meaning, "|", "\\|"))
 	}

@@ -1,7 +1,7 @@
 {{/* Rules of both programs that are asked for. */}}
 {{- define "dashpot.optionalRules" -}}
 {{- if .Values.rbac.podMetrics }}
-# For triggers of type cpu and memory: pods, what they use, and which belong to a target.
+# cpu and memory triggers need pods, pod metrics and the scale target's selector.
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch]
@@ -13,7 +13,7 @@
   verbs: [get]
 {{- end }}
 {{- if has "*" .Values.rbac.secretNamespaces }}
-# Those that a StabilizedMetric's secretRef names.
+# Credentials that triggers refer to.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get]

@@ -20,7 +20,7 @@ spec:
     ports:
     - {port: grpc}
   {{- else }}
-  # From the API server, which is no pod; it shows who it is.
+  # A pod selector cannot match the API server. The adapter authenticates every request.
   - ports:
     - {port: https}
   {{- end }}

@@ -1,7 +1,7 @@
 {{- if and .Values.rbac.create (not (has "*" .Values.rbac.secretNamespaces)) }}
 {{- range .Values.rbac.secretNamespaces }}
 ---
-# The Secrets that a StabilizedMetric's secretRef names.
+# Credentials that triggers refer to.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,7 +1,7 @@
 {{- if and .Values.adapter.enabled .Values.certificates.certManager.enabled }}
 {{- $name := include "dashpot.adapter" . }}
 {{- if not .Values.certificates.certManager.issuerRef }}
-# An authority of this release: a certificate that signs itself, and the issuer that it makes.
+# A self-signed CA for this release, and an Issuer that uses it.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

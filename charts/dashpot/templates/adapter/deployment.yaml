@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "dashpot.labels" (list . "adapter") | nindent 4 }}
 spec:
   replicas: {{ .Values.adapter.replicaCount }}
-  # One at a time, and never fewer than before: HPAs hold while nobody answers.
+  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
@@ -25,7 +25,7 @@ spec:
       {{- if or .Values.adapter.podAnnotations .Values.adapter.delegates }}
       annotations:
         {{- if .Values.adapter.delegates }}
-        # The file is read once.
+        # Restart on change: the file is read only at startup.
         checksum/delegates: {{ toJson .Values.adapter.delegates | sha256sum }}
         {{- end }}
         {{- with .Values.adapter.podAnnotations }}
@@ -65,7 +65,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         env:
-        # Where the Lease of the replica that writes statuses is.
+        # Namespace of the leader election Lease.
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         {{- include "dashpot.redisEnv" . | trim | nindent 8 }}
@@ -83,7 +83,7 @@ spec:
           httpGet: {path: /readyz, port: http{{ if .Values.httpTLS }}, scheme: HTTPS{{ end }}}
           periodSeconds: 5
           timeoutSeconds: 5
-        # Its address is withdrawn first: the API server calls whoever has one.
+        # Keep serving until the pod is removed from the Service endpoints.
         lifecycle:
           preStop: {sleep: {seconds: 5}}
         {{- with .Values.securityContext }}

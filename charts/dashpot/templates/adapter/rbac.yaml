@@ -32,14 +32,14 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
-# Its UID is the default of instance.
+# The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
   resourceNames: [kube-system]
   verbs: [get]
 {{- include "dashpot.optionalRules" . }}
 {{- if .Values.adapter.delegates }}
-# What delegates ask the API server about.
+# Delegates authorize Dashpot's requests against this rule.
 - apiGroups: {{ include "dashpot.delegateGroups" .Values.adapter.delegates }}
   resources: ["*"]
   verbs: [get, list]
@@ -59,7 +59,7 @@ subjects:
   name: {{ include "dashpot.adapterServiceAccount" . | quote }}
   namespace: {{ .Release.Namespace | quote }}
 ---
-# To elect the replica that writes statuses and Events.
+# Leader election: one pod writes statuses and Events.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -90,7 +90,7 @@ subjects:
   name: {{ include "dashpot.adapterServiceAccount" . | quote }}
   namespace: {{ .Release.Namespace | quote }}
 ---
-# To ask the API server who calls and what they may do.
+# Delegated authentication and authorization.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -105,7 +105,7 @@ subjects:
   name: {{ include "dashpot.adapterServiceAccount" . | quote }}
   namespace: {{ .Release.Namespace | quote }}
 ---
-# To know the API server's own certificate when it calls.
+# Read the CA that verifies the API server's client certificate.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
@@ -121,7 +121,7 @@ subjects:
   name: {{ include "dashpot.adapterServiceAccount" . | quote }}
   namespace: {{ .Release.Namespace | quote }}
 ---
-# The HPA controller has this right by Kubernetes' own role, unless a cluster trimmed it.
+# For clusters that removed this permission from the HPA controller's default role.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

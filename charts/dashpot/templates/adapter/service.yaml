@@ -20,7 +20,7 @@ metadata:
   labels: {{- include "dashpot.labels" (list . "adapter") | nindent 4 }}
 spec:
   maxUnavailable: {{ .Values.adapter.podDisruptionBudget.maxUnavailable }}
-  # A pod that serves nobody, because Redis is away, must not keep its node from being drained.
+  # A pod that is not ready, for example while waiting for Redis, must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "dashpot.selector" (list . "adapter") | nindent 6 }}

@@ -21,42 +21,45 @@ spec:
       # absent() keeps the labels of a plain selector only, and alerts are routed by them.
       labels: {severity: critical, job: "{{ include (printf "dashpot.%s" $program) $ }}", namespace: "{{ $.Release.Namespace }}"}
       annotations:
-        summary: No replica of Dashpot's {{ $program }} serves. Nothing wakes, and {{ ternary "KEDA's cooldown may end what runs" "HPAs hold" (eq $program "scaler") }}.
+        summary: No Dashpot {{ $program }} pod is serving requests.
+        description: {{ ternary "ScaledObjects with a Dashpot trigger cannot scale up on any external metric, and KEDA may scale them to zero after its cooldownPeriod." "HPAs cannot read external metrics." (eq $program "scaler") }} Check the pods' logs and /readyz.
     {{- end }}
     {{- end }}
-    # Of a policy, each replica shows the last decision that it was asked for, for 10 minutes:
-    # an alert can outlast its cause by so long where that replica is not asked again.
+    # Each pod exports its last decision for 10 minutes, so these alerts can take that long
+    # to resolve.
     - alert: DashpotPolicyFailing
       expr: max by (namespace, kind, name, record) (dashpot_policy_failing) == 1
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} gets no decision.` }}'
-        description: GET /v1/policies/NAMESPACE/NAME and the object's Events say why.
+        summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} receives errors from Dashpot instead of metric values.` }}'
+        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
     - alert: DashpotPolicyHeld
       expr: max by (namespace, kind, name, record) (dashpot_policy_held) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is held where it is because of a fault.` }}'
-        description: GET /v1/policies/NAMESPACE/NAME and the object's Events say why.
+        summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has its replica count held because of a failure.` }}'
+        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
     - alert: DashpotStoreAway
       expr: count by (job) (max by (job, namespace, kind, name, record) (dashpot_policy_degraded) == 1)
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: '{{ `{{ $labels.job }} decides about {{ $value }} policies without Redis; counts with a behavior only rise.` }}'
+        summary: '{{ `{{ $labels.job }} cannot use its Redis state store ({{ $value }} policies affected).` }}'
+        description: Triggers with a behavior do not scale down. Check Redis and the Dashpot logs.
     - alert: DashpotSlow
       expr: histogram_quantile(0.99, sum by (job, le) (rate(dashpot_rpc_duration_seconds_bucket{method=~".*/(IsActive|GetMetrics|GetMetricSpec)"}[5m]))) > 1
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ `One in a hundred answers of {{ $labels.job }} to KEDA takes more than a second.` }}'
-        description: Sources or Redis are slow, or the CPU is not enough.
+        summary: '{{ `The p99 latency of KEDA requests to {{ $labels.job }} is above 1 second.` }}'
+        description: Check source latency, Redis latency and CPU throttling of the Dashpot pods.
     - alert: DashpotDelegateFailing
       expr: sum by (job, delegate) (rate(dashpot_metric_request_duration_seconds_count{delegate!="",code=~"5.."}[5m])) / sum by (job, delegate) (rate(dashpot_metric_request_duration_seconds_count{delegate!=""}[5m])) > 0.5
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ `{{ $labels.job }} gets no answer to half of what it asks {{ $labels.delegate }}, whose HPAs hold.` }}'
+        summary: '{{ `More than half of the requests from {{ $labels.job }} to delegate {{ $labels.delegate }} fail.` }}'
+        description: HPAs cannot read that adapter's metrics. Check its pods and its entry in adapter.delegates.
 {{- end }}

@@ -22,7 +22,7 @@ spec:
     tlsConfig: {{- toYaml $.Values.prometheus.serviceMonitor.tlsConfig | nindent 6 }}
     {{- end }}
     interval: {{ $.Values.prometheus.serviceMonitor.interval }}
-    # The label namespace of a policy's metrics is the policy's, not the pod's.
+    # Keep the scaled object's namespace label instead of the Dashpot pod's.
     honorLabels: true
 {{- end }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- if .Values.redis.trial.enabled }}
-# FOR TRIALS ONLY: one node, no password, and records are gone with its pod or volume.
+# For evaluation only: one node, no password. State is lost with its pod or volume.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -22,7 +22,7 @@ spec:
       securityContext:
         runAsNonRoot: true
         {{- if .Values.podSecurityContext.runAsUser }}
-        runAsUser: 999 # the image's own
+        runAsUser: 999 # the image's user
         runAsGroup: 999
         fsGroup: 999
         {{- end }}
@@ -81,7 +81,7 @@ spec:
   ports:
   - {name: redis, port: 6379, targetPort: redis}
 ---
-# It has no password: where policies are enforced, nobody but Dashpot reaches it.
+# The trial Redis has no password, so only Dashpot pods may connect.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -7,11 +7,11 @@ metadata:
   labels: {{- include "dashpot.labels" (list . "scaler") | nindent 4 }}
 spec:
   replicas: {{ .Values.scaler.replicaCount }}
-  # One at a time, and never fewer than before: KEDA holds while nobody answers.
+  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
-  # KEDA looks the name up every 30 s at most, and a DNS cache may answer as before for as long:
-  # who is new has to be known before the next one ends.
+  # KEDA re-resolves the Service at most every 30 s. It must find a new pod before the next
+  # old one stops.
   minReadySeconds: 30
   selector:
     matchLabels: {{- include "dashpot.selector" (list . "scaler") | nindent 6 }}
@@ -28,7 +28,7 @@ spec:
       {{- if or .Values.scaler.podAnnotations .Values.scaler.delegates }}
       annotations:
         {{- if .Values.scaler.delegates }}
-        # The file is read once.
+        # Restart on change: the file is read only at startup.
         checksum/delegates: {{ toJson .Values.scaler.delegates | sha256sum }}
         {{- end }}
         {{- with .Values.scaler.podAnnotations }}
@@ -88,7 +88,7 @@ spec:
           httpGet: {path: /readyz, port: http{{ if .Values.httpTLS }}, scheme: HTTPS{{ end }}}
           periodSeconds: 5
           timeoutSeconds: 5
-        # Its address is withdrawn first: KEDA's round robin calls whoever listens.
+        # Keep serving until the pod is removed from the Service endpoints.
         lifecycle:
           preStop: {sleep: {seconds: 5}}
         {{- with .Values.securityContext }}

@@ -26,21 +26,21 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, statefulsets, replicasets]
   verbs: [list, watch]
-# For triggers with the key metric.
+# For triggers that refer to a StabilizedMetric with the metric key.
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
   verbs: [list, watch]
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
-# Its UID is the default of instance.
+# The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
   resourceNames: [kube-system]
   verbs: [get]
 {{- include "dashpot.optionalRules" . }}
 {{- if .Values.scaler.delegates }}
-# What delegates ask the API server about.
+# Delegates authorize Dashpot's requests against this rule.
 - apiGroups: {{ include "dashpot.delegateGroups" .Values.scaler.delegates }}
   resources: ["*"]
   verbs: [get, list]

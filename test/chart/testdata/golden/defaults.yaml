@@ -14,14 +14,13 @@ metadata:
     helm.sh/chart: dashpot-0.1.0
 spec:
   maxUnavailable: 1
-  # A pod that serves nobody, because Redis is away, must not keep its node from being drained.
+  # A pod that is not ready, for example while waiting for Redis, must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: "dashpot"
       app.kubernetes.io/instance: "dashpot"
       app.kubernetes.io/component: scaler
-
 ---
 # Source: dashpot/templates/scaler/rbac.yaml
 apiVersion: v1
@@ -36,7 +35,6 @@ metadata:
     app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: dashpot-0.1.0
-
 ---
 # Source: dashpot/templates/scaler/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -60,19 +58,18 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, statefulsets, replicasets]
   verbs: [list, watch]
-# For triggers with the key metric.
+# For triggers that refer to a StabilizedMetric with the metric key.
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
   verbs: [list, watch]
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
-# Its UID is the default of instance.
+# The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
   resourceNames: [kube-system]
   verbs: [get]
-
 ---
 # Source: dashpot/templates/scaler/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -94,7 +91,6 @@ subjects:
 - kind: ServiceAccount
   name: "dashpot-scaler"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/scaler/service.yaml
 # Headless: KEDA keeps one connection per address and spreads its calls over the addresses
@@ -120,7 +116,6 @@ spec:
   ports:
   - {name: grpc, port: 9090, targetPort: grpc}
   - {name: http, port: 8080, targetPort: http}
-
 ---
 # Source: dashpot/templates/scaler/deployment.yaml
 apiVersion: apps/v1
@@ -137,11 +132,11 @@ metadata:
     helm.sh/chart: dashpot-0.1.0
 spec:
   replicas: 2
-  # One at a time, and never fewer than before: KEDA holds while nobody answers.
+  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
-  # KEDA looks the name up every 30 s at most, and a DNS cache may answer as before for as long:
-  # who is new has to be known before the next one ends.
+  # KEDA re-resolves the Service at most every 30 s. It must find a new pod before the next
+  # old one stops.
   minReadySeconds: 30
   selector:
     matchLabels:
@@ -188,7 +183,7 @@ spec:
           httpGet: {path: /readyz, port: http}
           periodSeconds: 5
           timeoutSeconds: 5
-        # Its address is withdrawn first: KEDA's round robin calls whoever listens.
+        # Keep serving until the pod is removed from the Service endpoints.
         lifecycle:
           preStop: {sleep: {seconds: 5}}
         securityContext:
@@ -222,8 +217,9 @@ spec:
             app.kubernetes.io/component: scaler
 ---
 # NOTES
-# The scaler is at dashpot-scaler.dashpot:9090. For a Deployment "worker" with its jobs in the
-# Redis list "jobs", one worker for 5 of them:
+# The scaler is at dashpot-scaler.dashpot:9090.
+#
+# This example scales the Deployment "worker" to one pod per 5 items in the Redis list "jobs":
 #
 #   apiVersion: keda.sh/v1alpha1
 #   kind: ScaledObject
@@ -237,7 +233,7 @@ spec:
 #     cooldownPeriod: 60
 #     advanced:
 #       horizontalPodAutoscalerConfig:
-#         behavior: # passes counts on: Dashpot applies its own, below
+#         behavior: # no HPA stabilization: Dashpot applies the trigger's behavior
 #           scaleUp:
 #             tolerance: "0"
 #             stabilizationWindowSeconds: 0

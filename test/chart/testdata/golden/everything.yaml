@@ -35,7 +35,6 @@ spec:
   egress:
   - to:
     - namespaceSelector: {}
-
 ---
 # Source: dashpot/templates/networkpolicy.yaml
 apiVersion: networking.k8s.io/v1
@@ -59,7 +58,7 @@ spec:
       app.kubernetes.io/component: adapter
   policyTypes: ["Ingress","Egress"]
   ingress:
-  # From the API server, which is no pod; it shows who it is.
+  # A pod selector cannot match the API server. The adapter authenticates every request.
   - ports:
     - {port: https}
   - from:
@@ -71,7 +70,6 @@ spec:
   egress:
   - to:
     - namespaceSelector: {}
-
 ---
 # Source: dashpot/templates/scaler/service.yaml
 apiVersion: policy/v1
@@ -89,14 +87,13 @@ metadata:
     team: platform
 spec:
   maxUnavailable: 50%
-  # A pod that serves nobody, because Redis is away, must not keep its node from being drained.
+  # A pod that is not ready, for example while waiting for Redis, must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: "damper"
       app.kubernetes.io/instance: "dashpot"
       app.kubernetes.io/component: scaler
-
 ---
 # Source: dashpot/templates/scaler/rbac.yaml
 apiVersion: v1
@@ -114,7 +111,6 @@ metadata:
     team: platform
   annotations:
     example.com/role: scaler
-
 ---
 # Source: dashpot/templates/monitoring/dashboard.yaml
 apiVersion: v1
@@ -135,7 +131,6 @@ metadata:
 data:
   dashpot.json: |
     (dashboards/dashpot.json)
-
 ---
 # Source: dashpot/templates/scaler/delegates.yaml
 apiVersion: v1
@@ -159,7 +154,6 @@ data:
       groupVersion: external.metrics.k8s.io/v1beta1
       name: cloud
       url: https://cloud-adapter.cloud:443
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -190,12 +184,12 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
-# Its UID is the default of instance.
+# The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
   resourceNames: [kube-system]
   verbs: [get]
-# For triggers of type cpu and memory: pods, what they use, and which belong to a target.
+# cpu and memory triggers need pods, pod metrics and the scale target's selector.
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch]
@@ -205,10 +199,9 @@ rules:
 - apiGroups: ["*"]
   resources: ["*/scale"]
   verbs: [get]
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
-# The HPA controller has this right by Kubernetes' own role, unless a cluster trimmed it.
+# For clusters that removed this permission from the HPA controller's default role.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -225,7 +218,6 @@ rules:
 - apiGroups: [external.dashpot.dev]
   resources: ["*"]
   verbs: [get, list, watch]
-
 ---
 # Source: dashpot/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -246,7 +238,6 @@ rules:
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
   verbs: ["create","update","patch","delete","deletecollection"]
-
 ---
 # Source: dashpot/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -266,7 +257,6 @@ rules:
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
   verbs: ["get","list","watch"]
-
 ---
 # Source: dashpot/templates/scaler/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -291,19 +281,19 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, statefulsets, replicasets]
   verbs: [list, watch]
-# For triggers with the key metric.
+# For triggers that refer to a StabilizedMetric with the metric key.
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
   verbs: [list, watch]
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
-# Its UID is the default of instance.
+# The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
   resourceNames: [kube-system]
   verbs: [get]
-# For triggers of type cpu and memory: pods, what they use, and which belong to a target.
+# cpu and memory triggers need pods, pod metrics and the scale target's selector.
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch]
@@ -313,11 +303,10 @@ rules:
 - apiGroups: ["*"]
   resources: ["*/scale"]
   verbs: [get]
-# What delegates ask the API server about.
+# Delegates authorize Dashpot's requests against this rule.
 - apiGroups: ["external.metrics.k8s.io"]
   resources: ["*"]
   verbs: [get, list]
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -340,10 +329,9 @@ subjects:
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
-# To ask the API server who calls and what they may do.
+# Delegated authentication and authorization.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -364,7 +352,6 @@ subjects:
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -387,7 +374,6 @@ subjects:
 - kind: ServiceAccount
   name: horizontal-pod-autoscaler
   namespace: kube-system
-
 ---
 # Source: dashpot/templates/scaler/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -410,10 +396,9 @@ subjects:
 - kind: ServiceAccount
   name: "scaling"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
-# To elect the replica that writes statuses and Events.
+# Leader election: one pod writes statuses and Events.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -435,10 +420,9 @@ rules:
   resources: [leases]
   resourceNames: [dashpot-damper-adapter]
   verbs: [get, update]
-
 ---
 # Source: dashpot/templates/rbac.yaml
-# The Secrets that a StabilizedMetric's secretRef names.
+# Credentials that triggers refer to.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -456,10 +440,9 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get]
-
 ---
 # Source: dashpot/templates/rbac.yaml
-# The Secrets that a StabilizedMetric's secretRef names.
+# Credentials that triggers refer to.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -477,7 +460,6 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get]
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -501,10 +483,9 @@ subjects:
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
-# To know the API server's own certificate when it calls.
+# Read the CA that verifies the API server's client certificate.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
@@ -526,7 +507,6 @@ subjects:
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -553,7 +533,6 @@ subjects:
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -580,7 +559,6 @@ subjects:
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
-
 ---
 # Source: dashpot/templates/adapter/service.yaml
 apiVersion: v1
@@ -604,7 +582,6 @@ spec:
   ports:
   - {name: https, port: 443, targetPort: https}
   - {name: http, port: 8080, targetPort: http}
-
 ---
 # Source: dashpot/templates/scaler/service.yaml
 # Headless: KEDA keeps one connection per address and spreads its calls over the addresses
@@ -631,7 +608,6 @@ spec:
   ports:
   - {name: grpc, port: 9090, targetPort: grpc}
   - {name: http, port: 8080, targetPort: http}
-
 ---
 # Source: dashpot/templates/adapter/deployment.yaml
 apiVersion: apps/v1
@@ -649,7 +625,7 @@ metadata:
     team: platform
 spec:
   replicas: 3
-  # One at a time, and never fewer than before: HPAs hold while nobody answers.
+  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
@@ -696,7 +672,7 @@ spec:
         - "--instance=blue"
         - --kubeconfig=/etc/adapter/kubeconfig
         env:
-        # Where the Lease of the replica that writes statuses is.
+        # Namespace of the leader election Lease.
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         - name: DASHPOT_REDIS_URL
@@ -717,7 +693,7 @@ spec:
           httpGet: {path: /readyz, port: http, scheme: HTTPS}
           periodSeconds: 5
           timeoutSeconds: 5
-        # Its address is withdrawn first: the API server calls whoever has one.
+        # Keep serving until the pod is removed from the Service endpoints.
         lifecycle:
           preStop: {sleep: {seconds: 5}}
         securityContext:
@@ -774,7 +750,6 @@ spec:
               - key: example.com/spot
                 operator: DoesNotExist
       priorityClassName: "system-cluster-critical"
-
 ---
 # Source: dashpot/templates/scaler/deployment.yaml
 apiVersion: apps/v1
@@ -792,11 +767,11 @@ metadata:
     team: platform
 spec:
   replicas: 3
-  # One at a time, and never fewer than before: KEDA holds while nobody answers.
+  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
-  # KEDA looks the name up every 30 s at most, and a DNS cache may answer as before for as long:
-  # who is new has to be known before the next one ends.
+  # KEDA re-resolves the Service at most every 30 s. It must find a new pod before the next
+  # old one stops.
   minReadySeconds: 30
   selector:
     matchLabels:
@@ -812,7 +787,7 @@ spec:
         team: platform
         mesh: "off"
       annotations:
-        # The file is read once.
+        # Restart on change: the file is read only at startup.
         checksum/delegates: b5cfc991028febb75a3837430d7b3f7403cd15e0c7b4f004e9c4dc95ca83dabc
         example.com/note: scaler
     spec:
@@ -865,7 +840,7 @@ spec:
           httpGet: {path: /readyz, port: http, scheme: HTTPS}
           periodSeconds: 5
           timeoutSeconds: 5
-        # Its address is withdrawn first: KEDA's round robin calls whoever listens.
+        # Keep serving until the pod is removed from the Service endpoints.
         lifecycle:
           preStop: {sleep: {seconds: 5}}
         securityContext:
@@ -915,7 +890,6 @@ spec:
                 app.kubernetes.io/component: scaler
             topologyKey: kubernetes.io/hostname
       priorityClassName: "system-cluster-critical"
-
 ---
 # Source: dashpot/templates/adapter/apiservice.yaml
 apiVersion: apiregistration.k8s.io/v1
@@ -943,7 +917,6 @@ spec:
     port: 443
   # Said, because a server that had this place before may have had it otherwise.
   insecureSkipTLSVerify: false
-
 ---
 # Source: dashpot/templates/adapter/certificate.yaml
 apiVersion: cert-manager.io/v1
@@ -970,7 +943,6 @@ spec:
     group: cert-manager.io
     kind: ClusterIssuer
     name: company
-
 ---
 # Source: dashpot/templates/monitoring/rules.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -996,50 +968,53 @@ spec:
       # absent() keeps the labels of a plain selector only, and alerts are routed by them.
       labels: {severity: critical, job: "dashpot-damper-scaler", namespace: "dashpot"}
       annotations:
-        summary: No replica of Dashpot's scaler serves. Nothing wakes, and KEDA's cooldown may end what runs.
+        summary: No Dashpot scaler pod is serving requests.
+        description: ScaledObjects with a Dashpot trigger cannot scale up on any external metric, and KEDA may scale them to zero after its cooldownPeriod. Check the pods' logs and /readyz.
     - alert: DashpotAdapterAbsent
       expr: absent(dashpot_serving{job="dashpot-damper-adapter", namespace="dashpot"} == 1)
       for: 5m
       # absent() keeps the labels of a plain selector only, and alerts are routed by them.
       labels: {severity: critical, job: "dashpot-damper-adapter", namespace: "dashpot"}
       annotations:
-        summary: No replica of Dashpot's adapter serves. Nothing wakes, and HPAs hold.
-    # Of a policy, each replica shows the last decision that it was asked for, for 10 minutes:
-    # an alert can outlast its cause by so long where that replica is not asked again.
+        summary: No Dashpot adapter pod is serving requests.
+        description: HPAs cannot read external metrics. Check the pods' logs and /readyz.
+    # Each pod exports its last decision for 10 minutes, so these alerts can take that long
+    # to resolve.
     - alert: DashpotPolicyFailing
       expr: max by (namespace, kind, name, record) (dashpot_policy_failing) == 1
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} gets no decision.'
-        description: GET /v1/policies/NAMESPACE/NAME and the object's Events say why.
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} receives errors from Dashpot instead of metric values.'
+        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
     - alert: DashpotPolicyHeld
       expr: max by (namespace, kind, name, record) (dashpot_policy_held) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is held where it is because of a fault.'
-        description: GET /v1/policies/NAMESPACE/NAME and the object's Events say why.
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has its replica count held because of a failure.'
+        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
     - alert: DashpotStoreAway
       expr: count by (job) (max by (job, namespace, kind, name, record) (dashpot_policy_degraded) == 1)
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.job }} decides about {{ $value }} policies without Redis; counts with a behavior only rise.'
+        summary: '{{ $labels.job }} cannot use its Redis state store ({{ $value }} policies affected).'
+        description: Triggers with a behavior do not scale down. Check Redis and the Dashpot logs.
     - alert: DashpotSlow
       expr: histogram_quantile(0.99, sum by (job, le) (rate(dashpot_rpc_duration_seconds_bucket{method=~".*/(IsActive|GetMetrics|GetMetricSpec)"}[5m]))) > 1
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: 'One in a hundred answers of {{ $labels.job }} to KEDA takes more than a second.'
-        description: Sources or Redis are slow, or the CPU is not enough.
+        summary: 'The p99 latency of KEDA requests to {{ $labels.job }} is above 1 second.'
+        description: Check source latency, Redis latency and CPU throttling of the Dashpot pods.
     - alert: DashpotDelegateFailing
       expr: sum by (job, delegate) (rate(dashpot_metric_request_duration_seconds_count{delegate!="",code=~"5.."}[5m])) / sum by (job, delegate) (rate(dashpot_metric_request_duration_seconds_count{delegate!=""}[5m])) > 0.5
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.job }} gets no answer to half of what it asks {{ $labels.delegate }}, whose HPAs hold.'
-
+        summary: 'More than half of the requests from {{ $labels.job }} to delegate {{ $labels.delegate }} fail.'
+        description: HPAs cannot read that adapter's metrics. Check its pods and its entry in adapter.delegates.
 ---
 # Source: dashpot/templates/monitoring/servicemonitor.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -1067,9 +1042,8 @@ spec:
     tlsConfig:
       insecureSkipVerify: true
     interval: 10s
-    # The label namespace of a policy's metrics is the policy's, not the pod's.
+    # Keep the scaled object's namespace label instead of the Dashpot pod's.
     honorLabels: true
-
 ---
 # Source: dashpot/templates/monitoring/servicemonitor.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -1097,12 +1071,13 @@ spec:
     tlsConfig:
       insecureSkipVerify: true
     interval: 10s
-    # The label namespace of a policy's metrics is the policy's, not the pod's.
+    # Keep the scaled object's namespace label instead of the Dashpot pod's.
     honorLabels: true
 ---
 # NOTES
-# The scaler is at dashpot-damper-scaler.dashpot:9090. For a Deployment "worker" with its jobs in the
-# Redis list "jobs", one worker for 5 of them:
+# The scaler is at dashpot-damper-scaler.dashpot:9090.
+#
+# This example scales the Deployment "worker" to one pod per 5 items in the Redis list "jobs":
 #
 #   apiVersion: keda.sh/v1alpha1
 #   kind: ScaledObject
@@ -1116,7 +1091,7 @@ spec:
 #     cooldownPeriod: 60
 #     advanced:
 #       horizontalPodAutoscalerConfig:
-#         behavior: # passes counts on: Dashpot applies its own, below
+#         behavior: # no HPA stabilization: Dashpot applies the trigger's behavior
 #           scaleUp:
 #             tolerance: "0"
 #             stabilizationWindowSeconds: 0
@@ -1127,7 +1102,7 @@ spec:
 #             policies: [{type: Pods, value: 100000, periodSeconds: 1}]
 #     triggers:
 #     - type: external-push
-#       authenticationRef: {name: dashpot-client} # a TriggerAuthentication: docs/tls.md
+#       authenticationRef: {name: dashpot-client} # TLS settings, see docs/tasks/mtls.md
 #       metadata:
 #         scalerAddress: dashpot-damper-scaler.dashpot:9090
 #         source: redis
@@ -1141,8 +1116,8 @@ spec:
 #             policies:
 #             - {type: Percent, value: 25, periodSeconds: 60}
 #
-# The adapter serves v1beta1.external.dashpot.dev, once this says True:
+# The adapter serves v1beta1.external.dashpot.dev. Check that AVAILABLE is True:
 #
 #   kubectl get apiservice v1beta1.external.dashpot.dev
 #
-# A StabilizedMetric and an HPA for it: https://github.com/dashpot-project/dashpot/tree/main/examples/native-redis
+# Example StabilizedMetric and HPA: https://github.com/dashpot-project/dashpot/tree/main/examples/native-redis
