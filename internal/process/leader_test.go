@@ -122,7 +122,7 @@ func TestOneLeads(t *testing.T) {
 		for _, name := range []string{"a", "b", "c"} {
 			leave[name] = e.candidate(t, name)
 		}
-		time.Sleep(10 * time.Minute)
+		time.Sleep(4 * leaseDuration)
 		visitor := e.candidate(t, "visitor")
 		time.Sleep(time.Second)
 		visitor() // it has led nobody, and leaves the Lease to its holder
