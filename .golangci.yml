@@ -50,7 +50,7 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["**/pkg/algorithm/*.go", "**/pkg/activation/*.go", "!$test"]
+          files: ["**/pkg/algorithm/*.go", "**/pkg/activation/*.go", "**/pkg/decision/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: context, desc: pure code takes values and returns values}

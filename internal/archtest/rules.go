@@ -9,7 +9,7 @@ import (
 // except to pure files.
 type Rule struct {
 	// Package is a path below the module's root. A * stands for one element, a
-	// closing /... for everything below.
+	// closing /... for everything below; those packages may import one another.
 	Package string
 	// Imports are the packages of this module that it may import.
 	Imports []string
@@ -29,6 +29,8 @@ type Rule struct {
 func Rules() []Rule {
 	const (
 		algorithm = "pkg/algorithm"
+		decision  = "pkg/decision"
+		breaker   = "internal/breaker"
 		scaling   = "pkg/scaling"
 		metadata  = "pkg/metadata"
 		egress    = "pkg/egress"
@@ -40,7 +42,10 @@ func Rules() []Rule {
 	return []Rule{
 		{Package: algorithm, Pure: "*.go"},
 		{Package: "pkg/activation", Pure: "*.go"},
-		{Package: scaling, Imports: []string{algorithm, "pkg/activation"}, Pure: "step*.go"},
+		{Package: decision, Imports: []string{algorithm, "pkg/activation"}, Pure: "*.go"},
+		{Package: scaling + "/internal/keystate", Imports: []string{algorithm, decision}, Pure: "*.go"},
+		{Package: scaling + "/internal/registry", Imports: []string{decision}, Pure: "*.go"},
+		{Package: scaling + "/...", Imports: []string{algorithm, decision}},
 		{Package: metadata},
 		{Package: egress},
 		{Package: recent},
@@ -49,16 +54,16 @@ func Rules() []Rule {
 			Outside: []string{"sigs.k8s.io/yaml", "k8s.io/apimachinery/pkg/api/resource"},
 		},
 		{
-			Package: "pkg/source", Imports: []string{scaling, algorithm, metadata, egress, recent},
+			Package: "pkg/source/...", Imports: []string{breaker, scaling, algorithm, metadata, egress, recent},
 			Outside: []string{
 				redis, "github.com/robfig/cron/v3", "github.com/tidwall/gjson", "go.yaml.in/yaml/v3", "github.com/prometheus/common", "github.com/prometheus/client_model",
 				"sigs.k8s.io/yaml", "k8s.io/apimachinery", "golang.org/x/text/encoding/charmap",
 			},
 		},
-		{Package: "pkg/delegate", Outside: []string{"k8s.io", "sigs.k8s.io/yaml"}},
-		{Package: "pkg/store/*", Imports: []string{scaling, algorithm, recent}, Outside: []string{redis}},
+		{Package: "pkg/delegate", Imports: []string{breaker}, Outside: []string{"k8s.io", "sigs.k8s.io/yaml"}},
+		{Package: "pkg/store/*", Imports: []string{breaker, scaling, algorithm, recent}, Outside: []string{redis}},
 		{Package: apis, Outside: []string{"k8s.io/apimachinery"}},
-		{Package: "pkg/cluster", Imports: []string{scaling, algorithm, apis}, Outside: []string{"k8s.io"}},
+		{Package: "pkg/cluster/...", Imports: []string{scaling, algorithm, apis}, Outside: []string{"k8s.io"}},
 		{Package: "pkg/watch", Imports: []string{scaling}},
 		{
 			Package: "pkg/externalscaler", Imports: []string{scaling},
@@ -71,6 +76,7 @@ func Rules() []Rule {
 		{Package: "internal/...", Anything: true},
 		{Package: "cmd/...", Anything: true},
 		{Package: "test/...", Anything: true},
+		{Package: "tools/...", Anything: true},
 	}
 }
 
@@ -91,6 +97,9 @@ func (r Rule) allows(importPath, pkg string) bool {
 		return true
 	}
 	if pkg != "" {
+		if strings.HasSuffix(r.Package, "/...") && r.covers(pkg) {
+			return true
+		}
 		for _, allowed := range r.Imports {
 			if pkg == allowed {
 				return true

@@ -1,42 +1,46 @@
-// Package activation decides between no replicas and some. It is a pure state
-// machine: what it remembers is one moment, when work was last seen.
+// Package activation decides when a workload scales from and to zero. It is pure:
+// time is an argument, and the caller stores the time of the last activity.
 //
-// A workload that may be scaled to zero is awake from the first active reading
-// until a quiet time has passed since the last one. Being quiet long enough does
-// not put it to sleep in one step: from then on it should shrink to its floor,
-// under whatever rate limits apply, and it sleeps only once it has arrived there.
+// A workload that may scale to zero normally passes through these states:
+//
+//	Inactive → Active → CoolingDown → ScalingDown → Inactive
+//
+// A metric value above its activation threshold returns it to Active from any of
+// them. Each decision takes two calls, because the replica count depends on the first
+// and the second depends on the replica count: Policy.State, then Policy.Settle.
 package activation
 
 import "time"
 
-// Policy says when work counts as over.
+// Policy configures scale to zero for one workload.
 type Policy struct {
-	// CanSleep is false for a workload that is never scaled to zero: it is always
-	// awake.
+	// CanSleep is true if the workload may scale to zero.
 	CanSleep bool
-	// Quiet is how long no active reading must have been seen.
+	// Quiet is the cooldown: the time from the last activity until scale to zero starts.
 	Quiet time.Duration
 }
 
-// IsActive reports whether a reading is work: strictly above its threshold, as
-// KEDA means it. With threshold 0, 0 is not and 0.001 is.
+// IsActive reports whether a metric value is strictly above its activation threshold,
+// as in KEDA.
 func IsActive(value, threshold float64) bool { return value > threshold }
 
-// Over reports whether the quiet time has passed, so that the workload should
-// shrink to its floor. A lastActive in the future is not over.
+// Over reports whether the cooldown has ended.
 func (p Policy) Over(lastActive, now time.Duration) bool {
 	return p.CanSleep && now-lastActive >= p.Quiet
 }
 
-// Until is when the quiet time ends unless another active reading comes.
+// Until returns when the cooldown ends if there is no new activity.
 func (p Policy) Until(lastActive time.Duration) time.Duration {
 	return lastActive + p.Quiet
 }
 
-// Asleep reports whether a workload may be switched off: its quiet time is over,
-// and both the count decided for it and the count it runs have come down to the
-// floor. Switching off from above the floor would kill busy pods past the rate
-// limits, or pods that another trigger asked for.
+// Asleep reports whether the cooldown is over and both the decided and the current
+// replica count have reached the floor. Scaling to zero from higher up would bypass the
+// scale-down policy, or remove pods that another trigger needs.
 func (p Policy) Asleep(over bool, decided, current, floor int32) bool {
 	return p.CanSleep && over && decided <= floor && current <= floor
 }
+
+// Pause returns the time of the last activity, moved so that a metrics gap does not
+// count toward the cooldown.
+func Pause(lastActive, gap, now time.Duration) time.Duration { return min(now, lastActive+gap) }

@@ -1,12 +1,9 @@
 package scaling
 
 import (
-	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
 // What sleeps is woken by work, also where a source takes longer to count it than anybody is
@@ -54,10 +51,10 @@ func TestWhoHasNothingElse(t *testing.T) {
 		{0, 45*time.Second + 1, true},
 		{1, time.Hour, false}, // which is held
 	} {
-		v := evaluation{question: question{policy: quietUnion(), obs: Observation{Spec: c.replicas}}}
-		v.record.Readings = make([]Reading, 1)
-		v.record.Clock, v.record.ReadAt, v.elapsed = 100*time.Hour, 101*time.Hour-c.readSince, time.Hour
-		if got := v.nothingElse(); got != c.want {
+		v := evaluation{subject: subject{policy: request("a").Policy, obs: Observation{Spec: c.replicas}}}
+		v.Record.Readings = make([]Reading, 1)
+		v.Record.Clock, v.Record.ReadAt, v.Elapsed = 100*time.Hour, 101*time.Hour-c.readSince, time.Hour
+		if got := v.readRequired(); got != c.want {
 			t.Errorf("%d replicas, read %v ago: %v", c.replicas, c.readSince, got)
 		}
 	}
@@ -106,40 +103,6 @@ func TestNothingIsWokenByALongerCooldown(t *testing.T) {
 	})
 }
 
-// Nor by a source that fails while it sleeps, and answers again: the time in between is no
-// cooldown that goes on. The workload was put to sleep between two readings.
-func TestNothingIsWokenByAnOutage(t *testing.T) {
-	for name, native := range map[string]bool{"KEDA": false, "a native HPA": true} {
-		in := Input{
-			Policy: quietUnion(), Now: epoch,
-			Observation: Observation{Native: native, Target: "apps/Deployment/worker", Spec: 1, Status: 1, Bounds: algorithm.Bounds{Min: 1, Max: 100}, ToZero: true},
-		}
-		in.Policy.Interval, in.Policy.Cooldown = 30*time.Second, 100*time.Second
-		ask := func(o Outcome) Decision { // every 10 s, and the source every 30
-			in.Outcomes = nil
-			if in.Now.Sub(epoch)%in.Policy.Interval == 0 {
-				in.Outcomes = []Outcome{o}
-			}
-			r := Step(in)
-			in.Now = in.Now.Add(10 * time.Second)
-			in.Record, in.Elapsed = r.Record, in.Now.Sub(r.Record.Time)
-			return r.Decision
-		}
-		ask(Outcome{Value: 5})
-		for ask(Outcome{}).Active {
-		}
-		in.Observation.Spec, in.Observation.Status = 0, 0
-		for range 60 {
-			ask(Outcome{Err: errors.New("refused")})
-		}
-		for range 6 {
-			if d := ask(Outcome{}); d.Active {
-				t.Errorf("%s: woken to %d: %s", name, d.Replicas, d.Why())
-			}
-		}
-	}
-}
-
 // Where nothing is on file there is as little to go on as where it is too old.
 func TestASlowSourceWakesAtOnce(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -156,7 +119,10 @@ func TestASlowSourceWakesAtOnce(t *testing.T) {
 				}
 				r.paced(800 * time.Millisecond)
 				if c.slow {
-					r.reads.markSlow(flightTo("a"))
+					other := request("a")
+					other.Ref.Name = "other"
+					r.source.set("a", 0, true)
+					r.Evaluate(t.Context(), other)
 				}
 				r.source.set("a", 50, false)
 				if d := r.Evaluate(t.Context(), request("a")); d.Err != nil || !d.Active {

@@ -5,6 +5,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/fetch"
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/keystate"
 )
 
 // A replica that cannot reach the source takes nothing from the others, whoever of them is asked
@@ -61,22 +64,22 @@ func TestWhoseFailureItIs(t *testing.T) {
 	now := time.Now()
 	p := &Policy{Interval: time.Minute} // which makes it 105 s
 	const limit, since = 105 * time.Second, 10 * time.Minute
-	last := failure{now.Add(-time.Minute), since}
+	last := fetch.Failure{At: now.Add(-time.Minute), GoodAt: since}
 	for name, c := range map[string]struct {
 		state state
 		want  bool
 	}{
-		"read by another since":      {state{failed: last, record: Record{Readings: []Reading{good}, GoodAt: since + 1}}, true},
-		"read by nobody since":       {state{failed: last, record: Record{Readings: []Reading{good}, GoodAt: since}}, false},
-		"the first failure":          {state{record: Record{Readings: []Reading{good}, GoodAt: since + 1}}, false},
-		"the first for long":         {state{failed: failure{now.Add(-limit), since}, record: Record{Readings: []Reading{good}, GoodAt: since + 1}}, false},
-		"another fails by now":       {state{failed: last, record: Record{Readings: []Reading{good, bad}, GoodAt: since + 1}}, false},
-		"nobody knows when that was": {state{failed: last, adrift: true, record: Record{Readings: []Reading{good}, GoodAt: since + 1}}, false},
-		"as old as it may be":        {state{failed: last, elapsed: limit, record: Record{Readings: []Reading{good}, GoodAt: since + 1}}, true},
-		"too old":                    {state{failed: last, elapsed: limit + 1, record: Record{Readings: []Reading{good}, GoodAt: since + 1}}, false},
+		"read by another since":      {state{failure: last, View: keystate.View{Record: Record{Readings: []Reading{good}, GoodAt: since + 1}}}, true},
+		"read by nobody since":       {state{failure: last, View: keystate.View{Record: Record{Readings: []Reading{good}, GoodAt: since}}}, false},
+		"the first failure":          {state{View: keystate.View{Record: Record{Readings: []Reading{good}, GoodAt: since + 1}}}, false},
+		"the first for long":         {state{failure: fetch.Failure{At: now.Add(-limit), GoodAt: since}, View: keystate.View{Record: Record{Readings: []Reading{good}, GoodAt: since + 1}}}, false},
+		"another fails by now":       {state{failure: last, View: keystate.View{Record: Record{Readings: []Reading{good, bad}, GoodAt: since + 1}}}, false},
+		"nobody knows when that was": {state{failure: last, View: keystate.View{ClockBehind: true, Record: Record{Readings: []Reading{good}, GoodAt: since + 1}}}, false},
+		"as old as it may be":        {state{failure: last, View: keystate.View{Elapsed: limit, Record: Record{Readings: []Reading{good}, GoodAt: since + 1}}}, true},
+		"too old":                    {state{failure: last, View: keystate.View{Elapsed: limit + 1, Record: Record{Readings: []Reading{good}, GoodAt: since + 1}}}, false},
 	} {
-		c.state.at, c.state.record.Clock = now, since+1
-		if got := c.state.readByOthers(p); got != c.want {
+		c.state.At, c.state.Record.Clock = now, since+1
+		if got := c.state.peerCanRead(p); got != c.want {
 			t.Errorf("%s: read by others: %v", name, got)
 		}
 	}
@@ -124,10 +127,9 @@ func TestFailureIsOutrun(t *testing.T) {
 
 // blindTo is another process, which cannot read from a server.
 func (r *rig) blindTo(server string) (*Evaluator, *fakeSource) {
-	e, source := r.replica(), newFakeSource()
+	source := newFakeSource()
 	source.fail(server)
-	e.reads.source = source
-	return e, source
+	return NewEvaluator(Options{Source: source, Store: r.store, Observer: r.observer}), source
 }
 
 func twoTriggers() Request {
@@ -228,7 +230,7 @@ func TestFailureThatTookLong(t *testing.T) {
 					time.Sleep(1100 * time.Millisecond)
 				}
 				source.set("a", 0, true)
-				blind.reads.patience, blind.reads.timeout = time.Minute, 1500*time.Millisecond
+				blind.reads, blind.readTimeout = fetch.NewGroup[*state](source, time.Minute), 1500*time.Millisecond
 				go blind.Evaluate(t.Context(), req)
 				time.Sleep(c.otherRead)
 				r.source.set("a", 50, false)

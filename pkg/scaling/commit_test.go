@@ -4,6 +4,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/keystate"
 )
 
 // given asks with a number of jobs that the caller has just read, of which a replica does 5.
@@ -32,7 +34,7 @@ func TestStore(t *testing.T) {
 			r.replica().Evaluate(t.Context(), given(40))
 		}, result{outrun: true, sure: true, sees: 8}},
 		"the store takes nothing": {func(r *rig, _ *evaluation) { r.store.readOnly = true }, result{degraded: true, unsure: true, sees: 4}},
-		"the store was away":      {func(_ *rig, v *evaluation) { v.degraded = true }, result{stored: true, degraded: true, sees: 4}},
+		"the store was away":      {func(_ *rig, v *evaluation) { v.Offline = true }, result{stored: true, degraded: true, sees: 4}},
 		"nothing of it is stored": {func(_ *rig, v *evaluation) { v.obs.Job = true }, result{stored: true, sure: true, sees: 4}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -41,14 +43,14 @@ func TestStore(t *testing.T) {
 				r.Evaluate(t.Context(), given(20))
 				time.Sleep(time.Second)
 				v := r.begin()
-				if err := v.look(t.Context(), &req, nil); err != nil {
+				if err := v.observe(t.Context(), &req); err != nil {
 					t.Fatal(err)
 				}
 				v.load(t.Context())
 				v.stepOn([]Outcome{{Value: 30}})
 				c.meanwhile(r, v)
 				stored, outrun := v.store(t.Context())
-				got := result{stored, outrun, v.degraded, v.unsure, r.memory.known[v.key].sure, v.obs.Spec}
+				got := result{stored, outrun, v.Offline, v.Pending.Has(keystate.Unverified), r.verified(v.key), v.obs.Spec}
 				if got != c.want {
 					t.Errorf("got  %+v\nwant %+v", got, c.want)
 				}
@@ -105,25 +107,4 @@ func TestTenRacesLost(t *testing.T) {
 			t.Errorf("tried %d times, want 10", *swaps)
 		}
 	})
-}
-
-// An evaluation steps as Step does, whatever it has stepped on before, and stores what is
-// not saved yet.
-func TestEveryStepIsAFirst(t *testing.T) {
-	for _, unsaved := range []bool{false, true} {
-		in := ordinary()
-		in.Unsaved = unsaved
-		v := evaluation{
-			question: question{key: in.Key, policy: in.Policy, obs: in.Observation},
-			state:    state{record: in.Record, now: in.Now, elapsed: in.Elapsed, unsaved: unsaved},
-		}
-		v.stepOn([]Outcome{{Value: 1000}})
-		v.stepOn(nil)
-		want := Step(in)
-		decided := differences(shown(want.Decision, in), shown(v.step.d, in))
-		stored := differences(shown(want.Record, in), shown(v.step.rec, in))
-		if decided != "" || stored != "" || v.step.changed != unsaved {
-			t.Errorf("unsaved %v: to be stored %v; unlike Step, decided %q and stored %q", unsaved, v.step.changed, decided, stored)
-		}
-	}
 }

@@ -1,9 +1,6 @@
-// Package scaling turns a policy, what is remembered and what is observed into a
-// decision.
+// Package scaling connects the pure step of package decision to the outside world.
 //
-// Step is the pure middle: the same arguments give the same decision and the same
-// next record. Evaluator is the shell around it: it loads the record, reads the
-// triggers when their readings are too old, steps, and swaps the record in. What
-// it needs from outside it declares here: Source reads numbers, Store keeps
-// records and owns the clock, Observer sees the cluster.
+// For each request, an Evaluator observes the workload, loads its scaling state, reads
+// the triggers if the cached values are too old, decides, and stores the new state with
+// compare-and-swap. It depends on three interfaces: Observer, Store and Source.
 package scaling

@@ -72,7 +72,7 @@ func TestTimesToLive(t *testing.T) {
 			r := newRig(4)
 			r.memory.idle = idle
 			r.Evaluate(t.Context(), request("a"))
-			if want := request("a").Policy.memory() + idle; r.store.ttl != want {
+			if want := request("a").Policy.Retention() + idle; r.store.ttl != want {
 				t.Errorf("with %v a record lives for %v, want %v", idle, r.store.ttl, want)
 			}
 			if _, err := r.Forget(t.Context(), "shop", "a"); err != nil {
@@ -106,15 +106,15 @@ func TestAFailedSwapIsDoubted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.Evaluate(t.Context(), request("a"))
-		if key := request("a").key(); !r.memory.known[key].sure {
+		if key := request("a").key(); !r.verified(key) {
 			t.Error("a record that was stored is doubted")
 		}
 		r.store.readOnly = true
 		r.source.set("a", 50, false)
 		time.Sleep(10 * time.Second)
 		d := r.Evaluate(t.Context(), request("a"))
-		if key := request("a").key(); r.memory.known[key].sure || !d.Degraded {
-			t.Errorf("sure %v, degraded %v; want a doubt, and that it is told", r.memory.known[key].sure, d.Degraded)
+		if key := request("a").key(); r.verified(key) || !d.Degraded {
+			t.Errorf("sure %v, degraded %v; want a doubt, and that it is told", r.verified(key), d.Degraded)
 		}
 	})
 }

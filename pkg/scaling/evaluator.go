@@ -1,9 +1,14 @@
 package scaling
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/fetch"
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/keystate"
 )
 
 // Options configure an Evaluator. Source, Store and Observer are required.
@@ -11,112 +16,111 @@ type Options struct {
 	Source   Source
 	Store    Store
 	Observer Observer
-	// OnDecision is told every decision, and the one before it of the same policy: the zero
-	// value if there was none, or it was forgotten. It must not block, and neither is its to
-	// change or to keep.
+	// OnDecision receives every decision and the previous one of the same policy, which is
+	// zero if there was none. It must not block, and must not modify or keep its arguments.
 	OnDecision func(before, d *Decision)
-	// Patience is how long a caller waits for a reading; 500 ms if zero.
+	// Patience is how long a request waits for a source. The default is 500 ms.
 	Patience time.Duration
-	// ReadTimeout ends a read that nobody waits for any more; 3 s if zero.
+	// ReadTimeout limits a read, which continues in the background. The default is 3 s.
 	ReadTimeout time.Duration
-	// MaxPolicies is how many policies are known at once at most; 200,000 if zero.
+	// MaxPolicies limits the number of tracked policies. The default is 200,000.
 	MaxPolicies int
-	// MaxPerNamespace is the same of one namespace; no limit of its own if zero.
+	// MaxPerNamespace limits the tracked policies of one namespace. 0 means no limit.
 	MaxPerNamespace int
-	// ForgetAfter is how long nobody may ask about a policy and it is still known, and how
-	// much longer than its memory its record is kept; an hour if zero. It has to be longer
-	// than anybody is silent who asks about it: whoever is forgotten each time never ages.
+	// ForgetAfter evicts a policy after this long without a request, and is added to the TTL
+	// of its record. It must exceed the time between requests. The default is one hour.
 	ForgetAfter time.Duration
 }
 
-// maxSwaps is how often a change is stepped again on a newer record.
+// maxSwaps limits the compare-and-swap attempts for one change.
 const maxSwaps = 10
 
-// Evaluator answers requests: it loads, reads, steps and swaps. It is safe for
-// concurrent use.
+var errConflict = fmt.Errorf("%d attempts conflicted with other writes", maxSwaps)
+
+// Evaluator makes scaling decisions. It is safe for concurrent use.
 type Evaluator struct {
-	records    Store
-	observer   Observer
-	onDecision func(before, d *Decision)
-	memory     *memory
-	reads      *reads
+	records     Store
+	observer    Observer
+	onDecision  func(before, d *Decision)
+	readTimeout time.Duration
+	memory      *memory
+	reads       *fetch.Group[*state]
+	writeBack   *writeBack
 }
 
-// NewEvaluator returns an evaluator over its parts.
+// NewEvaluator returns an evaluator. Call Close at shutdown.
 func NewEvaluator(o Options) *Evaluator {
-	if o.Patience == 0 {
-		o.Patience = 500 * time.Millisecond
-	}
-	if o.ReadTimeout == 0 {
-		o.ReadTimeout = 3 * time.Second
-	}
-	if o.MaxPolicies == 0 {
-		o.MaxPolicies = 200_000
-	}
-	if o.ForgetAfter == 0 {
-		o.ForgetAfter = time.Hour
-	}
 	if o.OnDecision == nil {
 		o.OnDecision = func(_, _ *Decision) {}
 	}
+	m := newMemory(cmp.Or(o.MaxPolicies, 200_000), o.MaxPerNamespace, cmp.Or(o.ForgetAfter, time.Hour))
 	return &Evaluator{
-		records: o.Store, observer: o.Observer, onDecision: o.OnDecision,
-		memory: newMemory(o.MaxPolicies, o.MaxPerNamespace, o.ForgetAfter), reads: newReads(o.Source, o.Patience, o.ReadTimeout),
+		records: o.Store, observer: o.Observer, onDecision: o.OnDecision, memory: m,
+		readTimeout: cmp.Or(o.ReadTimeout, 3*time.Second),
+		reads:       fetch.NewGroup[*state](o.Source, cmp.Or(o.Patience, 500*time.Millisecond)),
+		writeBack:   &writeBack{store: o.Store, memory: m},
 	}
 }
 
-// Request asks for the decision of one policy.
+// Close stops the background write-back and stores any state that only this process has.
+// Call it after the last request and before closing the store.
+func (e *Evaluator) Close(ctx context.Context) error { return e.writeBack.flush(ctx) }
+
+// Request identifies the decision to make.
 type Request struct {
 	Ref    Ref
 	Policy *Policy
-	// UID is that of the object, where the caller knows it and the observer does not.
+	// UID is the object's UID, for use if the observer does not know it.
 	UID string
-	// Outcomes are readings that the caller has just made, one per trigger, of which those
-	// of triggers that need a workload are not looked at; nil to let the evaluator see to
-	// it.
+	// Outcomes are metric values that the caller has just read, one per trigger. If it is
+	// nil, or a trigger needs the workload, the evaluator reads the triggers itself.
 	Outcomes []Outcome
-	// OnFile leaves reading to others: what is on file serves for as long as it can be
-	// decided on, and not only for the policy's interval.
+	// OnFile accepts cached values of a running workload up to Policy.MaxReadingAge,
+	// instead of Policy.Interval.
 	OnFile bool
-	// Selected says why an HPA with this selector gets no value, whatever would be decided;
-	// nil where every one gets it.
+	// Selected, if not nil, returns an error for an HPA metric selector that does not match.
 	Selected func(selector string) error
 }
 
-// Evaluate makes a decision. It always returns one; Decision.Err says whether it
-// may be served. Callers wait at most the patience for a reading, once: while a
-// server is slower than that, they get what is on file. A policy beyond the limit is
-// treated as a bad one, and nothing of it is remembered or told to OnDecision: no list and
-// no log may grow with strangers.
+// Evaluate always returns a decision; Decision.Err says whether it may be served. If a
+// source is slower than Options.Patience, the decision uses cached values. A policy beyond
+// a quota is treated as invalid, and is neither tracked nor passed to OnDecision.
 func (e *Evaluator) Evaluate(ctx context.Context, req Request) Decision {
 	v := e.begin()
 	defer v.end()
 	return *v.run(ctx, &req)
 }
 
-// Answer is Evaluate for who needs no more than the answer: a decision takes 1.4 KB of the
-// caller's stack, which in a server is new with each request.
+// Answer is the part of a decision that is sent to KEDA or the HPA.
+type Answer struct {
+	Value  algorithm.Milli
+	Active bool
+	// Err invalidates the other fields.
+	Err error
+	// Unread is true once after each failed read by this process, so a retry sees false.
+	Unread bool
+}
+
+// Answer is like Evaluate, but does not copy the 1.4 KB decision to the caller's stack.
 func (e *Evaluator) Answer(ctx context.Context, req Request) Answer {
 	v := e.begin()
 	defer v.end()
 	d := v.run(ctx, &req)
-	return Answer{d.Value, d.Active, d.Err, v.unread()}
+	return Answer{d.Value, d.Active, d.Err, v.reportFailedRead()}
 }
 
-// Decisions returns the last decision of every key that this process remembers.
+// Decisions returns the last decision of every tracked policy.
 func (e *Evaluator) Decisions() []Decision { return e.memory.decisions(e.memory.idle) }
 
-// currentFor is how long a decision tells how things are: longer than KEDA pauses between
-// two polls, 30 s unless a pollingInterval says otherwise, and 15 s with pods.
+// currentFor is well above KEDA's default polling interval of 30 s.
 const currentFor = 10 * time.Minute
 
-// Current returns those Decisions that were made in the last 10 minutes. An older one is of
-// a policy that was changed or deleted, or that another replica is asked about.
+// Current returns the Decisions of the last 10 minutes. Older ones belong to policies that
+// were edited or deleted, or that another Dashpot pod serves.
 func (e *Evaluator) Current() []Decision { return e.memory.decisions(currentFor) }
 
-// Forget replaces what is remembered of an object's policies by nothing: the next
-// decision starts without windows, events and cooldown. It returns how many
-// records there were.
+// Forget clears the stabilization windows, scale events and cooldown of an object's
+// policies. It returns the number of records cleared.
 func (e *Evaluator) Forget(ctx context.Context, namespace, name string) (int, error) {
 	forgotten := 0
 	for _, d := range e.Decisions() {
@@ -124,7 +128,7 @@ func (e *Evaluator) Forget(ctx context.Context, namespace, name string) (int, er
 			continue
 		}
 		if err := e.forget(ctx, d.Key); err != nil {
-			return forgotten, err
+			return forgotten, fmt.Errorf("reset the scaling state of %s: %w", d.Key, err)
 		}
 		forgotten++
 	}
@@ -135,25 +139,24 @@ func (e *Evaluator) forget(ctx context.Context, key Key) error {
 	for range maxSwaps {
 		loaded, err := e.records.Load(ctx, key)
 		if err != nil {
-			return fmt.Errorf("forget %s: %w", key, err)
+			return err
 		}
 		last := loaded.Record
 		if last == nil {
-			var st state
-			e.memory.local(key, &st)
-			st.record.Clock += st.elapsed
-			last = &st.record
+			var view keystate.View
+			e.memory.update(key, func(s *slot, now time.Time) { s.Local(&view, now) })
+			view.Record.Clock = view.Clock()
+			last = &view.Record
 		}
-		empty := last.forgotten(loaded.Now)
-		// It has to be there for as long as another process may remember the one before.
-		swapped, err := e.records.Swap(ctx, key, loaded.Version, empty, max(time.Hour, e.memory.idle+sweepEvery))
+		// The cleared record must outlive other pods' copies of the old one.
+		swapped, err := e.records.Swap(ctx, key, loaded.Version, last.Cleared(loaded.Now), max(time.Hour, e.memory.idle+sweepEvery))
 		if err != nil {
-			return fmt.Errorf("forget %s: %w", key, err)
+			return err
 		}
 		if swapped {
 			e.memory.forget(key)
 			return nil
 		}
 	}
-	return fmt.Errorf("forget %s: other writers were faster %d times; try again", key, maxSwaps)
+	return fmt.Errorf("%w; try again", errConflict)
 }

@@ -18,7 +18,7 @@ func TestForgetFails(t *testing.T) {
 			s.meanwhile = func() error { return errors.New("timed out") }
 		}, "timed out"},
 		"nothing is stored": {func(_ *testing.T, r *rig, _ *lateStore) { r.store.readOnly = true }, "read only"},
-		"others are faster": {func(t *testing.T, r *rig, _ *lateStore) { t.Helper(); r.busy(t, 20) }, "faster 10 times"},
+		"others are faster": {func(t *testing.T, r *rig, _ *lateStore) { t.Helper(); r.busy(t, 20) }, "10 attempts conflicted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -104,13 +104,13 @@ func TestInterruptionsLowerNothing(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {
 			w := newInterruptedWorld(rapid.SampledFrom([]int32{6, 1, 0}).Draw(t, "replicas"))
-			cooldown := request("a").Policy.quiet()
+			cooldown := request("a").Policy.Cooldown
 			for range rapid.IntRange(1, 25).Draw(t, "evaluations") {
 				time.Sleep(time.Duration(rapid.SampledFrom([]int{30, 5, 10, 20}).Draw(t, "seconds later")) * time.Second)
 				what := rapid.SampledFrom(happenings).Draw(t, "what happens")
 				w.store.set(func() { interruptions[what](w) })
 				if what == "store back" {
-					time.Sleep(2 * saveEvery)
+					time.Sleep(2 * writeBackEvery)
 					w.alone = false
 				}
 				running := w.observer.obs.Spec

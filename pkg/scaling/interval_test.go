@@ -4,8 +4,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
 // A source is read as seldom as the scale-down window is long, and as the cooldown. It says 0 once,
@@ -42,21 +40,4 @@ func TestALongIntervalKeepsTheWindow(t *testing.T) {
 			})
 		})
 	}
-}
-
-// What is on file is recommended again once it has served for 45 s, unless there is no work.
-func TestStepRemembersAgain(t *testing.T) {
-	serves := func(seconds, jobs float64) change {
-		return both(ago(readingAt, seconds), onFile(jobs), func(in *Input) {
-			in.Policy.Interval = time.Minute
-			in.Record.History.Highs = []algorithm.Sample{{At: in.Record.Readings[0].At, Replicas: 4}}
-		})
-	}
-	const held = "Stabilized 4 ScaleDownStabilized until 10017"
-	testSteps(t, []stepRow{
-		{"for less", serves(45-1e-9, 20), "", ""},
-		{"for 45 s", serves(45, 20), "", "stored History highs 4@10002, lows 4@10000"},
-		{"for 45 s, one replica", serves(45, 5), "Recommended 1, " + held, "stored History highs 4@9957 1@10002, lows 4@10000"},
-		{"for 45 s, without work", serves(45, 0), "Recommended 0, " + held, ""},
-	})
 }

@@ -1,163 +1,183 @@
 package scaling
 
 import (
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/keystate"
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/registry"
 )
 
-// Answers of a store may arrive in another order than they were given. An old one is no
-// loss; one that was asked for after a newer one was seen is.
-func TestOldAnswersAreNoLoss(t *testing.T) {
+func TestIdleKeysAreEvicted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, key := newMemory(10, 0, time.Hour), Key{Record: "jobs"}
-		answer := func(evaluated time.Duration) *Loaded {
-			return &Loaded{Now: time.Now(), Record: &Record{Time: time.Now(), Seeded: true, Clock: evaluated, EvaluatedAt: evaluated}}
-		}
-		first := answer(time.Second)
-		stateLoaded(m, key, first, time.Now())
-		time.Sleep(time.Millisecond)
-		askedEarly := time.Now()
-		time.Sleep(time.Millisecond)
-		stateLoaded(m, key, answer(2*time.Second), time.Now())
-		time.Sleep(time.Millisecond)
-		if st := stateLoaded(m, key, first, askedEarly); st.lost || st.unsaved || !st.dated() {
-			t.Errorf("an answer that was late counts as a loss: %+v", st)
-		}
-		if st := stateLoaded(m, key, first, time.Now()); !st.lost || !st.unsaved || st.dated() {
-			t.Errorf("a record that went back in time is no loss: %+v", st)
-		}
-	})
-}
-
-// A swap of this process says how old the new record is. An answer with the record before
-// it, asked for earlier, must not be taken for as young.
-func TestALateAnswerKeepsItsAge(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		m, key := newMemory(10, 0, time.Hour), Key{Record: "jobs"}
-		old := Record{Time: time.Now(), Seeded: true, Clock: time.Second, EvaluatedAt: time.Second}
-		st := stateLoaded(m, key, &Loaded{Now: time.Now(), Record: &old}, time.Now())
-		time.Sleep(2 * time.Second)
-		asked, answered := time.Now(), Loaded{Now: time.Now(), Record: &old}
-		next := old
-		next.Time, next.Clock, next.EvaluatedAt = time.Now(), 3*time.Second, 3*time.Second
-		st.pass()
-		m.stored(key, &next, &st)
-		time.Sleep(time.Millisecond)
-		if got := stateLoaded(m, key, &answered, asked); got.elapsed != 2*time.Second {
-			t.Errorf("the old record is %v old, want 2s", got.elapsed)
-		}
-	})
-}
-
-// A record that was only saved is of the same evaluation as the one before it. An answer with that one,
-// asked for earlier, is as old as it is all the same.
-func TestALateAnswerKeepsItsAgeWhenSaved(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		m, key := newMemory(10, 0, time.Hour), Key{Record: "jobs"}
-		old := Record{Time: time.Now(), Seeded: true, Clock: time.Second, EvaluatedAt: time.Second}
-		time.Sleep(2 * time.Second)
-		asked, answered := time.Now(), Loaded{Now: time.Now(), Record: &old}
-		st := stateLoaded(m, key, &answered, asked)
-		saved := advance(old, 2*time.Second, time.Now())
-		m.saved(key, &saved, &st)
-		if got := stateLoaded(m, key, &answered, asked); got.elapsed != 2*time.Second {
-			t.Errorf("the old record is %v old, want 2s", got.elapsed)
-		}
-	})
-}
-
-// A question that found the store slow has ended after one that was decided on alone. The record of
-// that one is still to be saved.
-func TestStoredKeepsWhatIsUnsaved(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		m, key := newMemory(10, 0, time.Hour), Key{Record: "jobs"}
-		at := func(clock time.Duration) *Record {
-			return &Record{Time: time.Now(), Seeded: true, Clock: clock, EvaluatedAt: clock}
-		}
-		slow := stateLoaded(m, key, &Loaded{Now: time.Now(), Record: at(time.Second)}, time.Now())
-		var alone state
-		m.away(key, &alone)
-		m.keep(key, at(2*time.Second), &alone)
-		m.stored(key, at(3*time.Second), &slow)
-		if known := m.known[key]; !known.unsaved() || known.record.EvaluatedAt != 2*time.Second || known.storedAt != 3*time.Second {
-			t.Errorf("unsaved %v, of %v, in the store of %v; want true, 2s, 3s", known.unsaved(), known.record.EvaluatedAt, known.storedAt)
-		}
-	})
-}
-
-// Who has known more than the store for long may not be the only one.
-func TestAloneForLong(t *testing.T) {
-	for _, alone := range []time.Duration{0, 10*time.Second - 1, 10 * time.Second, time.Minute} {
-		synctest.Test(t, func(t *testing.T) {
-			m, key := newMemory(10, 0, time.Hour), Key{Record: "jobs"}
-			record := Record{Time: time.Now(), Seeded: true, Clock: time.Second, EvaluatedAt: time.Second}
-			st := stateLoaded(m, key, &Loaded{Now: time.Now(), Record: &record}, time.Now())
-			m.stored(key, &record, &st)
-			time.Sleep(time.Hour)
-			for range 2 {
-				m.away(key, &st)
-				m.keep(key, &record, &st)
-				time.Sleep(alone / 2)
+		r := newRig(4)
+		r.memory.policies = registry.New(1, 0)
+		r.Evaluate(t.Context(), request("a"))
+		for _, c := range []struct {
+			sleep time.Duration
+			kept  int
+		}{{time.Hour, 1}, {sweepEvery - 1, 1}, {1, 0}} {
+			time.Sleep(c.sleep)
+			err := r.memory.admit(registry.Name{Record: "new"}, 1)
+			if len(r.memory.keys) != c.kept || (err == nil) != (c.kept == 0) {
+				t.Errorf("%v later: %d keys, want %d; admission: %v", c.sleep, len(r.memory.keys), c.kept, err)
 			}
-			time.Sleep(alone % 2)
-			for _, again := range []string{"", ", asked again"} {
-				if got := stateLoaded(m, key, &Loaded{Now: time.Now(), Record: &record}, time.Now()); got.lost != (alone >= 10*time.Second) {
-					t.Errorf("alone for %v%s: lost %v", alone, again, got.lost)
-				}
+		}
+	})
+}
+
+func stepped(m *memory, key Key, r *Record, offline bool) {
+	m.update(key, func(s *slot, now time.Time) { s.Stepped(r, &keystate.View{At: now, Offline: offline}, now) })
+}
+
+func local(m *memory, key Key) (v keystate.View) {
+	m.update(key, func(s *slot, now time.Time) { s.Local(&v, now) })
+	return v
+}
+
+func (r *rig) verified(key Key) bool { return !r.memory.keys[key].Pending().Has(keystate.Unverified) }
+
+func TestDecisionsAreSweptAndSorted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newMemory(20, 0, time.Hour)
+		for i := range 20 {
+			m.decided(&Decision{Key: Key{Record: fmt.Sprintf("%02d", (7*i)%20)}}, 1, &Decision{})
+		}
+		var names []string
+		for _, d := range m.decisions(time.Hour) {
+			names = append(names, d.Key.Record)
+		}
+		if len(names) != 20 || !slices.IsSorted(names) {
+			t.Errorf("decisions %v, want 20, sorted", names)
+		}
+		time.Sleep(2 * time.Hour)
+		m.decided(&Decision{Key: Key{Record: "new"}}, 1, &Decision{})
+		if got := m.decisions(time.Hour); len(got) != 1 {
+			t.Errorf("%d decisions after 2 hours, want the new one", len(got))
+		}
+	})
+}
+
+func TestForgetDropsTheLocalRecord(t *testing.T) {
+	m := newMemory(1, 0, time.Hour)
+	stepped(m, Key{}, &Record{Seeded: true}, false)
+	if m.forget(Key{}); local(m, Key{}).Record.Seeded {
+		t.Error("the record is still there")
+	}
+}
+
+// The store's clock is ten minutes ahead of this process's when it goes away. The queue is
+// read on all the same: work wakes what sleeps.
+func TestAStoreAheadOfUsGoesAway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(0)
+		r.store.skew = 10 * time.Minute
+		r.source.set("a", 0, false)
+		r.Evaluate(t.Context(), request("a"))
+		time.Sleep(30 * time.Second)
+		r.store.err = errors.New("connection refused")
+		r.source.set("a", 30, false)
+		if d := r.Evaluate(t.Context(), request("a")); !d.Active || d.Replicas == 0 {
+			t.Errorf("30 jobs, and %d replicas, active %v: %s", d.Replicas, d.Active, d.Why())
+		}
+	})
+}
+
+// More readings on file than triggers are of another policy.
+func TestReadingsOfAnotherPolicyAreReadAnew(t *testing.T) {
+	q := subject{policy: request("a").Policy}
+	reading := Reading{Query: "jobs at a", Known: true}
+	for n, want := range map[int]bool{0: true, 1: false, 2: true} {
+		st := state{View: keystate.View{Record: Record{Readings: slices.Repeat([]Reading{reading}, n)}}}
+		if got := st.shouldRead(&q); got != want {
+			t.Errorf("%d readings for one trigger: wants a reading: %v", n, got)
+		}
+	}
+}
+
+// Whoever is told a decision gets the one before it of the same policy, unless that is
+// forgotten.
+func TestADecisionAndTheOneBefore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(8)
+		var told []string
+		r.onDecision = func(before, d *Decision) {
+			told = append(told, fmt.Sprintf("%s %d %q → %d", d.Key.Name, before.Replicas, before.Mode, d.Replicas))
+		}
+		ask := func(name string, length float64) {
+			r.source.set(name, length, false)
+			time.Sleep(5 * time.Second)
+			r.Evaluate(t.Context(), request(name))
+		}
+		ask("a", 40)
+		ask("b", 60)
+		ask("a", 75)
+		time.Sleep(time.Hour + sweepEvery)
+		ask("a", 50)
+		want := []string{`a 0 "" → 8`, `b 0 "" → 12`, `a 8 "stabilised" → 15`, `a 0 "" → 10`}
+		if fmt.Sprint(told) != fmt.Sprint(want) {
+			t.Errorf("told\n%q, want\n%q", told, want)
+		}
+	})
+}
+
+// A policy that was renamed or deleted is no longer current after ten minutes, though it is
+// remembered for an hour. Both lists are in the order of objects.
+func TestCurrentDecisions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(8)
+		names := func(decisions []Decision) (list []string) {
+			for _, d := range decisions {
+				list = append(list, d.Key.Name)
 			}
-		})
-	}
+			return list
+		}
+		for _, name := range []string{"gone", "b", "c", "a"} {
+			r.source.set(name, 40, false)
+			r.Evaluate(t.Context(), request(name))
+			time.Sleep(time.Second)
+		}
+		time.Sleep(10*time.Minute - 4*time.Second)
+		if got := fmt.Sprint(names(r.Current()), names(r.Decisions())); got != "[a b c gone] [a b c gone]" {
+			t.Errorf("after ten minutes %s", got)
+		}
+		time.Sleep(time.Nanosecond)
+		if got := fmt.Sprint(names(r.Current()), names(r.Decisions())); got != "[a b c] [a b c gone]" {
+			t.Errorf("after more %s", got)
+		}
+	})
 }
 
-// What was never decided on takes no room from its namespace's others when it is forgotten.
-func TestDropsOnlyWhatIsThere(t *testing.T) {
-	m := newMemory(10, 2, time.Hour)
-	name := func(metric string) policyName { return policyName{Ref{KindScaledObject, "shop", "worker"}, metric} }
-	for _, metric := range []string{"a", "b"} {
-		m.decided(&Decision{Key: Key{name(metric).Ref, "apps/Deployment/worker", metric}}, 1, &Decision{})
-	}
-	m.drop(name("c"))
-	if err := m.admit(name("d"), 1); err == nil {
-		t.Error("a third policy in a namespace that has room for two")
-	}
+// Policies that came and went leave no room behind that only they needed.
+func TestMemoryShrinks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const many = 20_000
+		m := newMemory(many, 0, time.Hour)
+		empty := heap()
+		for i := range many {
+			key := Key{Record: fmt.Sprint(i)}
+			local(m, key)
+			m.decided(&Decision{Key: key}, 1, &Decision{})
+		}
+		full := heap()
+		time.Sleep(time.Hour + sweepEvery)
+		m.decided(&Decision{Key: Key{Record: "new"}}, 1, &Decision{})
+		if left := heap() - empty; left > (full-empty)/50 {
+			t.Errorf("%d of %d bytes are left", left, full-empty)
+		}
+		runtime.KeepAlive(m)
+	})
 }
 
-// Nobody knows how old a record of minutes ago is that this process has never seen, however often
-// it looks, until a step has allowed for that or another process has made a new one.
-func TestUnknownAgeIsOfTheRecord(t *testing.T) {
-	for name, then := range map[string]func(m *memory, key Key, st *state) *Loaded{
-		"another has made a new one": func(*memory, Key, *state) *Loaded {
-			return &Loaded{Record: new(evaluatedAt(time.Hour + time.Second)), Now: epoch.Add(time.Hour + time.Second)}
-		},
-		"an older answer was late": func(m *memory, key Key, st *state) *Loaded {
-			next := evaluatedAt(time.Hour + time.Second)
-			m.stored(key, &next, st)
-			m.loaded(key, &Loaded{Record: new(evaluatedAt(time.Second)), Now: epoch.Add(time.Hour)}, time.Now(), st)
-			return &Loaded{Record: &next, Now: epoch.Add(time.Hour + time.Second)}
-		},
-		"a step has allowed for it": func(m *memory, key Key, st *state) *Loaded {
-			next := evaluatedAt(time.Hour + time.Second)
-			m.stored(key, &next, st)
-			return &Loaded{Record: &next, Now: epoch.Add(time.Hour + time.Second)}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			inMemory(t, func(m *memory, key Key) {
-				var st state
-				old := Loaded{Record: new(evaluatedAt(time.Second)), Now: epoch.Add(time.Hour)}
-				for range 3 {
-					m.loaded(key, &old, time.Now(), &st)
-					if !st.blind {
-						t.Fatal("a record of an hour ago is taken for a new one")
-					}
-					time.Sleep(time.Second)
-				}
-				m.loaded(key, then(m, key, &st), time.Now(), &st)
-				if st.blind {
-					t.Error("a new record is taken for one of unknown age")
-				}
-			})
-		})
-	}
+// heap is how many bytes are alive.
+func heap() int64 {
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
 }

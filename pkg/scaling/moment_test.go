@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
+	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/fetch"
 )
 
 // lateStore has something happen between the next load and its answer, which may be that
@@ -108,12 +110,8 @@ func TestRefused(t *testing.T) {
 					Key: req.key(), Mode: Stabilised, At: time.Now(), Native: c.native, Decider: -1,
 					Err: cmp.Or(c.unseen, c.leaves), Warnings: req.Policy.Warnings,
 				}
-				got, in := r.Evaluate(ctx, req), Input{Now: time.Now()}
-				if wrong := differences(shown(want, in), shown(got, in)); wrong != "" || !errors.Is(got.Err, want.Err) {
-					t.Errorf("decided wrongly: %s", wrong)
-				}
-				if got.Key != want.Key || !got.At.Equal(want.At) {
-					t.Errorf("of %v, at %v; want %v, %v", got.Key, got.At, want.Key, want.At)
+				if got := r.Evaluate(ctx, req); !reflect.DeepEqual(got, want) {
+					t.Errorf("got %+v, want %+v", got, want)
 				}
 				if n := r.source.count("a"); n > 0 {
 					t.Errorf("%d reads for nobody", n)
@@ -171,21 +169,18 @@ func TestWhatMovesWhileItIsRead(t *testing.T) {
 	}
 }
 
-// The zero values of the options are those that they say, and others are taken.
 func TestOptions(t *testing.T) {
-	for _, c := range []struct {
-		given Options
-		want  string
-	}{
-		{Options{}, "500ms 3s 200000 0 1h0m0s"},
+	for _, c := range []struct{ given, want Options }{
+		{Options{}, Options{Patience: 500 * time.Millisecond, ReadTimeout: 3 * time.Second, MaxPolicies: 200_000, ForgetAfter: time.Hour}},
 		{
-			Options{Patience: time.Second, ReadTimeout: 2 * time.Second, MaxPolicies: 9, MaxPerNamespace: 5, ForgetAfter: 10 * time.Minute},
-			"1s 2s 9 5 10m0s",
+			Options{Patience: 1, ReadTimeout: 2, MaxPolicies: 9, MaxPerNamespace: 5, ForgetAfter: 3},
+			Options{Patience: 1, ReadTimeout: 2, MaxPolicies: 9, MaxPerNamespace: 5, ForgetAfter: 3},
 		},
 	} {
 		e := NewEvaluator(c.given)
-		if got := fmt.Sprint(e.reads.patience, e.reads.timeout, e.memory.most, e.memory.share, e.memory.idle); got != c.want {
-			t.Errorf("%+v: got %s, want %s", c.given, got, c.want)
+		if e.readTimeout != c.want.ReadTimeout || !reflect.DeepEqual(e.reads, fetch.NewGroup[*state](nil, c.want.Patience)) ||
+			!reflect.DeepEqual(e.memory, newMemory(c.want.MaxPolicies, c.want.MaxPerNamespace, c.want.ForgetAfter)) {
+			t.Errorf("%+v does not give %+v", c.given, c.want)
 		}
 	}
 }

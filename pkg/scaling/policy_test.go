@@ -7,19 +7,6 @@ import (
 	"time"
 )
 
-// TestKindsInKeys: they are part of every key in Redis. A release that spelled them otherwise would
-// find no record.
-func TestKindsInKeys(t *testing.T) {
-	for kind, want := range map[string]string{
-		KindScaledObject:     "ScaledObject/shop/worker/apps/Deployment/worker/jobs",
-		KindStabilizedMetric: "StabilizedMetric/shop/worker/apps/Deployment/worker/jobs",
-	} {
-		if got := (Key{Ref{kind, "shop", "worker"}, "apps/Deployment/worker", "jobs"}).String(); got != want {
-			t.Errorf("key %s, want %s", got, want)
-		}
-	}
-}
-
 // TestRecordOutlivesItsPolicy: it is kept for the longest legal window or a longer cooldown, and then
 // for the hour of ForgetAfter.
 func TestRecordOutlivesItsPolicy(t *testing.T) {
@@ -37,7 +24,7 @@ func TestRecordOutlivesItsPolicy(t *testing.T) {
 
 func TestOthersLimit(t *testing.T) {
 	for interval, want := range map[time.Duration]time.Duration{5 * time.Second: 45 * time.Second, 300 * time.Second: 345 * time.Second} {
-		if got := (&Policy{Interval: interval}).othersLimit(); got != want {
+		if got := peerLimit(&Policy{Interval: interval}); got != want {
 			t.Errorf("interval %v: %v, want %v", interval, got, want)
 		}
 	}
@@ -48,13 +35,6 @@ func TestPolicySharedUnderAnotherName(t *testing.T) {
 	shared := own.SharedAs(&Policy{Metric: "other", Target: 7000})
 	if shared.Metric != "other" || shared.Target != 7000 || shared.Behavior != own.Behavior || own.Metric != "m" {
 		t.Errorf("%+v is shared as %+v", own, shared)
-	}
-}
-
-// TestWrongPolicyCanSleep: one whose triggers could not be parsed is not told to be always active.
-func TestWrongPolicyCanSleep(t *testing.T) {
-	if d := Step(Input{Policy: &Policy{Invalid: ErrBadPolicy}, Observation: Observation{ToZero: true}}).Decision; !d.CanSleep {
-		t.Error("it cannot sleep")
 	}
 }
 

@@ -2,187 +2,156 @@ package scaling
 
 import (
 	"context"
-	"fmt"
-	"maps"
+	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/fetch"
+	"github.com/dashpot-project/dashpot/pkg/scaling/internal/keystate"
 )
 
-// reads makes sure that one question is read once at a time, whoever asks, and
-// that nobody waits for a server that is known to be slow.
-type reads struct {
-	source   Source
-	patience time.Duration
-	timeout  time.Duration
+// prefersCache reports whether the request leaves reading to the HPA's requests.
+func (q *subject) prefersCache() bool { return q.onFile && q.obs.Spec > 0 }
 
-	mu      sync.Mutex
-	flights map[string]*flight
-	// slow are the servers that have tried a caller's patience, and when.
-	slow map[string]time.Time
-}
-
-// slowMemory is how long a server counts as slow of which nobody has heard since: who
-// reads it tries it every few seconds.
-const slowMemory = 15 * time.Minute
-
-// flight is one read under way, and what became of it.
-type flight struct {
-	servers []string
-	done    chan struct{}
-	result  *state // valid once done is closed
-}
-
-func newReads(source Source, patience, timeout time.Duration) *reads {
-	return &reads{source: source, patience: patience, timeout: timeout, flights: map[string]*flight{}, slow: map[string]time.Time{}}
-}
-
-// join returns the flight for a question, and starts it if there is none. fly does
-// the work: it calls read when it comes to it, and its state is the flight's result.
-func (r *reads) join(q *question, fly func(ctx context.Context, read func() []Outcome) *state) *flight {
-	id, queries := flightID(q), queriesOf(q)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if f, ok := r.flights[id]; ok {
-		return f
-	}
-	f := &flight{done: make(chan struct{})}
-	for server := range byServer(queries) {
-		f.servers = append(f.servers, server)
-	}
-	r.flights[id] = f
-	go func() {
-		quick := false
-		// Reading and storing may each take the timeout.
-		ctx, cancel := context.WithTimeout(context.Background(), 2*r.timeout)
-		defer cancel()
-		f.result = fly(ctx, func() []Outcome {
-			started := time.Now()
-			ctx, cancel := context.WithTimeout(ctx, r.timeout)
-			defer cancel()
-			outcomes := ReadAll(ctx, r.source, queries)
-			quick = time.Since(started) < r.patience
-			return outcomes
-		})
-		r.land(id, f, quick)
-	}()
-	return f
-}
-
-func (r *reads) land(id string, f *flight, quick bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.flights, id)
-	if quick {
-		for _, server := range f.servers {
-			delete(r.slow, server)
-		}
-	}
-	close(f.done)
-}
-
-// wait reports whether the flight landed before the caller's patience ended. A
-// server that tries one caller's patience does not get to try the next one's, unless
-// that one has nothing else to go on: then it is three times as long, however slow the
-// server is known to be.
-func (r *reads) wait(ctx context.Context, f *flight, nothingElse bool) bool {
-	select {
-	case <-f.done:
-		return true
-	default:
-	}
-	patience := r.patience
-	if nothingElse {
-		patience *= 3
-	} else if r.isSlow(f) {
-		return false
-	}
-	timer := time.NewTimer(patience)
-	defer timer.Stop()
-	select {
-	case <-f.done:
-		return true
-	case <-ctx.Done():
-	case <-timer.C:
-		r.markSlow(f)
-	}
-	return false
-}
-
-func (r *reads) isSlow(f *flight) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, server := range f.servers {
-		if _, slow := r.slow[server]; slow {
-			return true
-		}
-	}
-	return false
-}
-
-func (r *reads) markSlow(f *flight) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	select {
-	case <-f.done: // it landed after all
-	default:
-		now := time.Now()
-		maps.DeleteFunc(r.slow, func(_ string, at time.Time) bool { return now.Sub(at) >= slowMemory })
-		for _, server := range f.servers {
-			r.slow[server] = now
-		}
-	}
-}
-
-// flightID names a question: two policies of one key that read the same share a
-// flight, an edited one gets its own.
-func flightID(q *question) string {
+// flightID includes the queries, so that an edited policy starts a read of its own.
+func (q *subject) flightID() string {
 	var id strings.Builder
 	id.WriteString(q.key.String())
 	for _, t := range q.policy.Triggers {
-		id.WriteString("\x00" + t.Query.Server() + "\x00" + t.asks())
+		id.WriteString("\x00" + t.Query.Server() + "\x00" + t.ReadingID())
 	}
 	return id.String()
 }
 
-func queriesOf(q *question) []Query {
-	queries, scope := make([]Query, len(q.policy.Triggers)), scopeOf(q)
-	for i, t := range q.policy.Triggers {
-		queries[i] = In(t.Query, scope)
-	}
-	return queries
+// cached reports whether the record has a reading, of any age, for every trigger.
+func (st *state) cached(q *subject) bool {
+	return st.Reliable() && q.policy.Matches(st.Record.Readings, q.obs.Spec)
 }
 
-// byServer groups the indices of queries by their server.
-func byServer(queries []Query) map[string][]int {
-	groups := map[string][]int{}
-	for i, q := range queries {
-		groups[q.Server()] = append(groups[q.Server()], i)
-	}
-	return groups
+// expired reports whether the cached readings are missing or due for a refresh.
+func (st *state) expired(q *subject) bool {
+	age := st.Clock() - st.Record.ReadAt
+	return !st.cached(q) || age >= q.policy.Interval && (!q.prefersCache() || age > q.policy.MaxReadingAge())
 }
 
-// ReadAll reads queries of any servers, each server's together and all servers at
-// once, and returns the outcomes in order.
-func ReadAll(ctx context.Context, source Source, queries []Query) []Outcome {
-	outcomes := make([]Outcome, len(queries))
-	for i, q := range queries { // should a source answer less than it was asked
-		outcomes[i].Err = fmt.Errorf("%s: %w", q, ErrNoData)
+// shouldRead makes all pods together read once per interval. After a failure each pod
+// tries once per interval, because the fault may be local to another pod.
+func (st *state) shouldRead(q *subject) bool {
+	if st.failure.Within(q.policy.Interval, st.At) {
+		return !st.cached(q)
 	}
-	var wg sync.WaitGroup
-	for _, indices := range byServer(queries) {
-		wg.Go(func() {
-			group := make([]Query, len(indices))
-			for j, i := range indices {
-				group[j] = queries[i]
-			}
-			for j, o := range source.Read(ctx, group) {
-				if j < len(indices) {
-					outcomes[indices[j]] = o
-				}
-			}
-		})
+	return st.expired(q) || st.Record.Failing() && !q.prefersCache()
+}
+
+// peerLimit is how long another pod's reading outranks this pod's failures.
+func peerLimit(p *Policy) time.Duration { return min(p.MaxReadingAge(), p.Interval+GapLimit) }
+
+// peerCanRead reports whether another pod has read the source since this one began to fail.
+func (st *state) peerCanRead(p *Policy) bool {
+	return st.failure.Within(peerLimit(p), st.At) && st.Reliable() && !st.Record.Failing() &&
+		st.Record.GoodAt > st.failure.GoodAt && st.Clock()-st.Record.GoodAt <= peerLimit(p)
+}
+
+// readRequired reports whether the response is an error unless a read finishes: there are
+// no replicas to hold and no usable readings. With a long pollingInterval that is true at
+// every poll, and without a longer wait a slow source would never activate the workload.
+func (v *evaluation) readRequired() bool {
+	missing := v.Pending.Has(keystate.AgeUnknown) || len(v.Record.Readings) == 0
+	return v.obs.Spec == 0 && !v.obs.OpenLoop && (missing || v.Clock()-v.Record.ReadAt > v.policy.MaxReadingAge())
+}
+
+// awaitRead joins or starts a read, and reports whether it finished in time.
+func (v *evaluation) awaitRead(ctx context.Context, force bool) bool {
+	detached := &evaluation{Evaluator: v.Evaluator, subject: v.subject, state: v.state}
+	queries := v.policy.Queries(v.key.Namespace, &v.obs)
+	//nolint:contextcheck // the read outlives this request, and other requests share it
+	flight := v.reads.Join(v.flightID(), queries, v.readTimeout, func(ctx context.Context, read func() []Outcome) *state {
+		if force || !detached.adoptConcurrentRead() {
+			detached.storeRead(ctx, read())
+		}
+		return &detached.state
+	})
+	if !v.reads.Wait(ctx, flight, v.readRequired()) {
+		return false
 	}
-	wg.Wait()
+	v.state = *flight.Result
+	v.Advance(time.Now())
+	return true
+}
+
+// adoptConcurrentRead uses a read that has finished since the load, if there is one.
+func (v *evaluation) adoptConcurrentRead() bool {
+	if !v.Reliable() {
+		return false
+	}
+	var latest state
+	v.memory.update(v.key, func(s *slot, now time.Time) {
+		latest.View, latest.failure = s.Latest(&v.View, now), s.reads.Failure
+	})
+	if latest.shouldRead(&v.subject) {
+		return false
+	}
+	v.state = latest
+	return true
+}
+
+// storeRead decides on new outcomes, with the workload as it is after the read.
+func (v *evaluation) storeRead(ctx context.Context, outcomes []Outcome) {
+	for i := range outcomes {
+		if v.policy.Triggers[i].NeedsWorkload() {
+			outcomes[i].Spec = v.obs.Spec
+		}
+	}
+	if obs, err := v.observer.Observe(ctx, v.key.Ref, v.policy.Metric); err == nil && obs.Target == v.key.Target {
+		v.obs = obs
+	}
+	v.catchUp()
+	v.Advance(time.Now())
+	v.commit(ctx, outcomes, false)
+	if len(v.step.In.Outcomes) > 0 {
+		v.memory.update(v.key, func(s *slot, _ time.Time) { s.reads.Unreported = v.step.Record.ReadAt })
+	}
+}
+
+// dropLocalFailure notes whether this pod could read. It returns the outcomes, or nil if
+// they all failed while another pod can read the source.
+func (v *evaluation) dropLocalFailure(ctx context.Context, outcomes []Outcome) []Outcome {
+	if len(outcomes) == 0 {
+		return nil
+	}
+	var failure fetch.Failure
+	if slices.ContainsFunc(outcomes, func(o Outcome) bool { return o.Fault() != nil }) {
+		failure = fetch.Failure{At: time.Now(), GoodAt: v.Record.GoodAt}
+		if v.failure.Within(peerLimit(v.policy), failure.At) {
+			failure.GoodAt = v.failure.GoodAt
+		}
+	}
+	if failure != v.failure {
+		v.memory.update(v.key, func(s *slot, _ time.Time) { s.reads.Failure = failure })
+	}
+	if !anyValue(outcomes) && v.peerCanRead(v.policy) {
+		v.load(ctx) // the other pod may have read again while this read timed out
+		return nil
+	}
 	return outcomes
+}
+
+// preferCached reports whether the readings of the pod that won a conflict are at least
+// as good as these outcomes.
+func (v *evaluation) preferCached(outcomes []Outcome, newest bool) bool {
+	return !v.expired(&v.subject) && (!anyValue(outcomes) || !newest && !v.Record.Failing())
+}
+
+func anyValue(outcomes []Outcome) bool {
+	return slices.ContainsFunc(outcomes, func(o Outcome) bool { return o.Fault() == nil })
+}
+
+// reportFailedRead computes Answer.Unread. Inlining would enlarge every request's stack.
+//
+//go:noinline
+func (v *evaluation) reportFailedRead() (first bool) {
+	if !v.step.Decision.Degraded && v.step.Record.Failing() {
+		v.memory.update(v.key, func(s *slot, _ time.Time) { first = s.reads.Report(v.step.Record.ReadAt) })
+	}
+	return first
 }

@@ -191,3 +191,12 @@ func wantReplicas(t *testing.T, d Decision, want int32) {
 		t.Errorf("got %d (%v), want %d: %s", d.Replicas, d.Err, want, d.Why())
 	}
 }
+
+// epoch is when every trace starts.
+var epoch = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
+
+// fakeQuery asks a made-up server.
+type fakeQuery struct{ server, what string }
+
+func (q fakeQuery) Server() string { return q.server }
+func (q fakeQuery) String() string { return q.what }

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
 // settled is a rig at 1 replica whose two processes have both stored a record.
@@ -116,25 +114,6 @@ func (r *rig) key(t *testing.T) Key {
 		return key
 	}
 	return Key{}
-}
-
-// While pods come and go, P times the target is not what keeps P: within its tolerance the
-// HPA takes S. 20 of 22 is.
-func TestHeldCountsLandInPassThrough(t *testing.T) {
-	in := Input{
-		Policy: &Policy{Metric: "m", Target: 1000, Interval: time.Second, Triggers: []Trigger{
-			{Type: "fake", Target: 1000, Query: fakeQuery{"s", "list jobs"}},
-		}},
-		Observation: Observation{
-			Target: "apps/Deployment/worker", Spec: 20, Status: 22, Bounds: algorithm.Bounds{Min: 1, Max: 100},
-			HPA: HPA{Name: "keda-hpa-worker", Target: 1000, Tolerance: algorithm.Tolerance{Down: algorithm.DefaultTolerance, Up: algorithm.DefaultTolerance}},
-		},
-		Now: epoch,
-	}
-	in.Outcomes = []Outcome{{Err: errors.New("timeout")}}
-	if d := Step(in).Decision; d.Value != 19_001 {
-		t.Errorf("sends %v, want 19.001, which makes 20 of 22: %s", d.Value.Float(), d.Why())
-	}
 }
 
 // A store that falls back to a record of more than a minute ago has lost something, and
