@@ -1,19 +1,15 @@
-// Package algorithm is the HorizontalPodAutoscaler's algorithm: the same inputs give the
-// same integers and the same reason words as the controller of Kubernetes 1.37.
+// Package algorithm implements the HorizontalPodAutoscaler algorithm. For the same inputs
+// it gives the same replica counts and reasons as the controller of Kubernetes 1.37.
 //
-// A reconcile is a row of steps, and most have a file of that name:
+// Controller.Reconcile runs one complete sync. Its steps are also available as functions:
 //
-//	recommend  a metric's reading and target give a replica count (pods, requests)
-//	combine    several metrics' counts become one
-//	stabilize  the windows hold a count against recent ones
-//	limit      policies and bounds limit how far one step may go
-//	legacy     the last two for an HPA without a behavior
-//	encode     the number that makes a real HPA land on the count
+//	Recommend  computes the desired replicas for one metric
+//	Combine    picks the result of several metrics
+//	Stabilize  applies the stabilization windows
+//	Limit      applies the scaling policies, minReplicas and maxReplicas
 //
-// Controller.Reconcile runs them as the HPA's controller does, with its conditions and
-// its State from one reconcile to the next. The steps themselves are pure functions for
-// whoever composes them otherwise.
+// Encode is the inverse: it finds the metric value that makes an HPA choose a count.
 //
-// Nothing here reads a clock or logs. Time is a logical time.Duration since an origin
-// that the caller chooses; it only has to be the same origin for every value of one call.
+// Quantities are in thousandths (Milli). The package reads no clock: time is a
+// time.Duration since an origin of the caller's choice.
 package algorithm

@@ -215,7 +215,7 @@ func takeCensus(m Metric, r Reading, w Workload, warmup Warmup, needOf func(*Pod
 		}
 	}
 	if c.ready+c.unmeasured == 0 {
-		return census{}, fmt.Errorf("%w that counts, pods: %d, pending or starting: %d, without a reading: %d, failed or being deleted: %d",
+		return census{}, fmt.Errorf("%w from ready pods; pods: %d, pending or starting: %d, without metrics: %d, failed or being deleted: %d",
 			ErrNoData, len(w.Pods), c.unready.pods, c.missing.pods, c.ignored)
 	}
 	return c, nil

@@ -239,11 +239,11 @@ func TestPodsRefuse(t *testing.T) {
 		says  string
 	}{
 		{"no pods", scene{strangers: []Milli{1}}, "the scale target's selector finds no pods"},
-		{"nothing was read", scene{pods: times(2, silent())}, "the metric has no data that counts, pods: 2, pending or starting: 0, without a reading: 2, failed or being deleted: 0"},
-		{"nothing counts", scene{pods: all(using(1).with(pendingStill), silent(), times(2, using(1).with(failed)))}, "the metric has no data that counts, pods: 4, pending or starting: 1, without a reading: 1, failed or being deleted: 2"},
-		{"beyond int32", scene{pods: using(21_474_836_480)}, "the metric asks for 2.147483648e+09 replicas, which is outside of -2147483648 to 2147483647"},
-		{"below int32", scene{pods: using(-21_474_836_490)}, "the metric asks for -2.147483649e+09 replicas, which is outside of -2147483648 to 2147483647"},
-		{"beyond int32 in the second pass", scene{pods: all(using(21_474_836_500), silent())}, "the metric asks for 2.14748365e+09 replicas"},
+		{"nothing was read", scene{pods: times(2, silent())}, "the metric has no data from ready pods; pods: 2, pending or starting: 0, without metrics: 2, failed or being deleted: 0"},
+		{"nothing counts", scene{pods: all(using(1).with(pendingStill), silent(), times(2, using(1).with(failed)))}, "the metric has no data from ready pods; pods: 4, pending or starting: 1, without metrics: 1, failed or being deleted: 2"},
+		{"beyond int32", scene{pods: using(21_474_836_480)}, "the metric needs 2.147483648e+09 replicas, which is outside of -2147483648 to 2147483647"},
+		{"below int32", scene{pods: using(-21_474_836_490)}, "the metric needs -2.147483649e+09 replicas, which is outside of -2147483648 to 2147483647"},
+		{"beyond int32 in the second pass", scene{pods: all(using(21_474_836_500), silent())}, "the metric needs 2.14748365e+09 replicas"},
 		{"only strangers", scene{utilization: 50, pods: pending(), strangers: []Milli{1}}, "the metric has no data of the pods that the scale target's selector finds"},
 		{"requests of 0", scene{utilization: 50, pods: times(2, using(1).with(asking(CPU, 0)))},
 			"the requests for cpu of the 2 pods that count add up to 0"},

@@ -199,7 +199,7 @@ func valueReplicas(usage, target Milli, w Workload, tolerance Tolerance) (Calcul
 func fits(f float64) bool { return f >= math.MinInt32 && f <= math.MaxInt32 }
 
 func leavesInt32(f float64) error {
-	return fmt.Errorf("the metric asks for %g replicas, which is outside of %d to %d", f, math.MinInt32, math.MaxInt32)
+	return fmt.Errorf("the metric needs %g replicas, which is outside of %d to %d", f, math.MinInt32, math.MaxInt32)
 }
 
 // saturate converts a float to a replica count without leaving int32.

@@ -102,9 +102,9 @@ func (b Basis) fault(i int) string {
 	case ok && r.Error != "":
 		return r.Error
 	case !ok || !r.Known:
-		return "no reading yet of " + query.String()
+		return "waiting for the first value of " + query.String()
 	case b.Clock-r.At > b.Policy.MaxReadingAge():
-		return fmt.Sprintf("%s: the last reading is older than %v", query, b.Policy.MaxReadingAge())
+		return fmt.Sprintf("%s: the last value is older than %v", query, b.Policy.MaxReadingAge())
 	}
 	return ""
 }

@@ -1,10 +1,7 @@
 package decision
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -49,15 +46,6 @@ type Cooldown struct {
 	// KEDASeconds is KEDA's cooldownPeriod, EarliestZero the sum of both.
 	KEDASeconds  int       `json:"kedaCooldownPeriod"`
 	EarliestZero time.Time `json:"earliestZero,omitzero"`
-}
-
-// Condition is one finding, with the HPA's own type and reason words where the HPA
-// has them.
-type Condition struct {
-	Type    string `json:"type"`
-	Status  bool   `json:"status"`
-	Reason  string `json:"reason"`
-	Message string `json:"message"`
 }
 
 // TransparentBehavior is the HPA behavior that passes a decided count on untouched,
@@ -116,7 +104,7 @@ func cooldown(d Decision) *Cooldown {
 func (d Decision) Why() string {
 	switch {
 	case d.Err != nil:
-		return "no answer: " + oneLine(d.Err)
+		return "cannot serve the metric: " + oneLine(d.Err)
 	case d.Held != nil:
 		return fmt.Sprintf("held at %d: %s", d.running(), oneLine(d.Held))
 	case d.Stranded != "":
@@ -126,11 +114,11 @@ func (d Decision) Why() string {
 	case d.looksOn():
 		return d.whyStabilised() + upToOthers
 	case !d.Awake && (d.Current == 0 || !d.readsWork()):
-		return "asleep: no trigger is above its activation threshold"
+		return "inactive: no trigger is above its activation threshold"
 	case !d.Awake && d.Native:
-		return "no work for the cooldown: on the way to zero"
+		return "cooldown has ended: scaling to zero"
 	case !d.Awake:
-		return fmt.Sprintf("no work for the cooldown: KEDA may scale from %d to zero", d.Current)
+		return fmt.Sprintf("cooldown has ended: KEDA may scale from %d to zero", d.Current)
 	}
 	return d.whyStabilised()
 }
@@ -139,14 +127,14 @@ func (d Decision) whyPassThrough() string {
 	if !d.Active && !d.Awake && !d.looksOn() {
 		return "inactive: no trigger is above its activation threshold"
 	}
-	asks := fmt.Sprintf("%s asks for %d; the HPA's own behavior applies", d.decider(), d.Recommended)
+	asks := d.demand() + "; the HPA's own behavior applies"
 	if d.looksOn() {
 		asks += upToOthers
 	}
 	return asks
 }
 
-const upToOthers = "; other triggers say whether the workload runs"
+const upToOthers = "; other triggers decide whether the workload is active"
 
 // looksOn: the workload runs, and whether it does is up to triggers of other policies.
 func (d Decision) looksOn() bool { return !d.Awake && d.Running > 0 && !d.readsWork() }
@@ -155,29 +143,47 @@ func (d Decision) looksOn() bool { return !d.Awake && d.Running > 0 && !d.readsW
 func (d Decision) readsWork() bool { return d.Basis.Policy == nil || d.Basis.Policy.canWork() }
 
 func (d Decision) whyStabilised() string {
-	var b strings.Builder
-	switch {
-	case d.Over:
-		fmt.Fprintf(&b, "no work for the cooldown, on the way to %d", d.Stabilized.Replicas)
-	default:
-		fmt.Fprintf(&b, "%s asks for %d", d.decider(), d.Recommended)
+	parts := []string{d.demand()}
+	if d.Over {
+		parts[0] = fmt.Sprintf("cooldown has ended: scaling down to %d", d.Stabilized.Replicas)
 	}
-	if d.Stabilized.Reason == algorithm.ScaleDownStabilized || d.Stabilized.Reason == algorithm.ScaleUpStabilized {
-		fmt.Fprintf(&b, "; %s holds %d", d.Stabilized.Reason, d.Stabilized.Replicas)
-	}
-	if d.Limited.Reason != "" && d.Limited.Reason != algorithm.DesiredWithinRange {
-		fmt.Fprintf(&b, "; %s allows %d", d.Limited.Reason, d.Limited.Replicas)
+	for _, step := range []Checked{d.Stabilized, d.Limited} {
+		if text, ok := reasonTexts[step.Reason]; ok {
+			parts = append(parts, fmt.Sprintf("%s %d (%s)", text, step.Replicas, step.Reason))
+		}
 	}
 	if d.Replicas != d.Limited.Replicas {
-		fmt.Fprintf(&b, "; at least %d while awake", d.Replicas)
+		parts = append(parts, fmt.Sprintf("at least %d while active", d.Replicas))
 	}
 	if d.Degraded {
-		b.WriteString("; the store does not answer, so nothing shrinks")
+		parts = append(parts, "scale-down is paused because the state store is unavailable")
 	}
 	if d.Stale {
-		b.WriteString("; the API server does not answer, so nothing shrinks")
+		parts = append(parts, "scale-down is paused because the API server is unavailable")
 	}
-	return b.String()
+	return strings.Join(parts, "; ")
+}
+
+var reasonTexts = map[algorithm.Reason]string{
+	algorithm.ScaleDownStabilized: "the scale-down window holds",
+	algorithm.ScaleUpStabilized:   "the scale-up window holds",
+	algorithm.ScaleDownLimit:      "the scale-down policy allows",
+	algorithm.ScaleUpLimit:        "the scale-up policy allows",
+	algorithm.TooFewReplicas:      "the minimum is",
+	algorithm.TooManyReplicas:     "the maximum is",
+}
+
+// demand says how many replicas the deciding trigger needs, and whether the tolerance
+// changed that.
+func (d Decision) demand() string {
+	text := d.decider() + " needs "
+	if b := d.Basis; !d.Fallback && d.Decider >= 0 && b.Policy != nil {
+		b.Tolerance = algorithm.Tolerance{}
+		if exact, _ := b.recommended(d.Decider, b.Readings[d.Decider].Value); exact != d.Recommended {
+			return fmt.Sprintf("%s%s; the tolerance holds %d", text, replicas(exact), d.Recommended)
+		}
+	}
+	return text + replicas(d.Recommended)
 }
 
 // running is the count that really runs, as far as it is known.
@@ -202,119 +208,9 @@ func (d Decision) decider() string {
 // oneLine joins the parts of a joined error.
 func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }
 
-func conditions(d Decision) []Condition {
-	list := []Condition{scalingActive(d)}
-	if r := d.Stabilized.Reason; r != "" {
-		list = append(list, Condition{"AbleToScale", true, string(r), until("the windows give "+replicas(d.Stabilized.Replicas), d.Stabilized.Until)})
-	}
-	if r := d.Limited.Reason; r != "" {
-		list = append(list, Condition{"ScalingLimited", r != algorithm.DesiredWithinRange, string(r), until("policies and bounds give "+replicas(d.Limited.Replicas), d.Limited.Until)})
-	}
-	if d.Held != nil {
-		list = append(list, Condition{"Held", true, "Held", d.Why()})
-	}
-	switch {
-	case d.Degraded:
-		list = append(list, Condition{"Degraded", true, "StoreUnreachable", "decided from this replica's memory; with behavior, counts only rise until the store answers"})
-	case d.Stale:
-		list = append(list, Condition{"Degraded", true, "APIServerUnreachable", "decided from what ran when the API server last answered; with behavior, counts only rise until it does"})
-	}
-	if d.OpenLoop {
-		list = append(list, Condition{"OpenLoop", true, "NotObserved", "the cluster is not observed: the last decision is taken as applied"})
-	}
-	list = append(list, hpaFindings(d)...)
-	if errors.Is(d.Err, ErrAmbiguousTarget) {
-		list = append(list, Condition{"AmbiguousTarget", true, "AmbiguousTarget", oneLine(d.Err)})
-	}
-	if o := d.Overruled; o.Times > 0 {
-		list = append(list, Condition{"Overruled", true, "ReplicasSetByOthers", fmt.Sprintf(
-			"somebody else has set replicas to %d against what was decided, %d times within an hour: a manifest that is applied again and again, or another autoscaler. "+
-				"Leave replicas out of the manifest, and let one autoscaler have the workload", o.To, o.Times)})
-	}
-	if d.ZeroReason != "" {
-		list = append(list, Condition{"ScaledToZero", true, "NotByDashpot", d.ZeroReason})
-	}
-	return list
-}
-
-// hpaFindings say what of the HPA that reads the metric is in the way, each with its cure.
-func hpaFindings(d Decision) []Condition {
-	cure := "Set in the ScaledObject, advanced.horizontalPodAutoscalerConfig:\n" + TransparentBehavior
-	if d.Native {
-		cure = "Set in its spec:\n" + TransparentBehavior
-	}
-	if d.HPA.Others {
-		cure = "The cure takes windows and tolerance from its other metrics too: make them triggers beside this one first. " + cure
-	}
-	var list []Condition
-	if d.Mode == Stabilised && d.HPA.Target > 0 && len(d.HPA.Opaque) > 0 {
-		list = append(list, Condition{"HPANotTransparent", true, "HPANotTransparent",
-			fmt.Sprintf("HPA %s changes what was decided: %s. %s", d.HPA.Name, strings.Join(d.HPA.Opaque, "; "), cure)})
-	}
-	if d.Swallowed {
-		list = append(list, Condition{"SwallowedByTolerance", true, "SwallowedByTolerance",
-			fmt.Sprintf("no value takes HPA %s from %d to %d replicas: the step lies inside its tolerance. %s", d.HPA.Name, d.Current, d.Replicas, cure)})
-	}
-	if d.CanSleep && d.HPA.CannotWake != "" {
-		list = append(list, Condition{"CannotWake", true, "CannotWake", fmt.Sprintf("HPA %s: %s", d.HPA.Name, d.HPA.CannotWake)})
-	}
-	if d.Stranded != "" {
-		list = append(list, Condition{"ScaledToZero", true, string(d.Stranded), d.stranded()})
-	}
-	if len(d.HPA.Owners.Names) > 0 {
-		list = append(list, Condition{"SharedTarget", true, "SharedTarget", fmt.Sprintf(
-			"%s is scaled by HPAs %s: while it has pods, the HPA controller lets none of them scale. Leave one", d.Key.Target, d.HPA.Owners)})
-	}
-	return list
-}
-
-// String is a list in words: a, b and c.
-func (o Owners) String() string {
-	parts := slices.Clone(o.Names)
-	if o.More > 0 {
-		parts = append(parts, fmt.Sprintf("%d more", o.More))
-	}
-	if len(parts) < 2 {
-		return strings.Join(parts, "")
-	}
-	last := len(parts) - 1
-	return strings.Join(parts[:last], ", ") + " and " + parts[last]
-}
-
-// stranded says whose zero a workload is at that its HPA does not wake, and the cure.
-func (d Decision) stranded() string {
-	if d.Stranded == LostCondition {
-		return fmt.Sprintf("HPA %s scaled to zero, but its condition ScaledToZero does not say so: it will not wake the workload by itself. "+
-			"Set replicas of the scale target to 1 or more, or set the condition to True again in the HPA's status; "+
-			"if it happens every time, the feature gate HPAScaleToZero is off in kube-controller-manager", d.HPA.Name)
-	}
-	return fmt.Sprintf("replicas was set to 0 by somebody other than HPA %s, which therefore is disabled and will not wake the workload. "+
-		"Set replicas of the scale target to 1 or more, and the HPA takes over", d.HPA.Name)
-}
-
-// scalingActive says with upstream's reasons whether the triggers could be used.
-func scalingActive(d Decision) Condition {
-	err := cmp.Or(d.Err, d.Held)
-	if d.Fallback {
-		err = &notReadError{d.Basis}
-	}
-	if err != nil {
-		return Condition{"ScalingActive", false, "FailedGetExternalMetric", oneLine(err)}
-	}
-	return Condition{"ScalingActive", true, "ValidMetricFound", fmt.Sprintf("%s asks for %s", d.decider(), replicas(d.Recommended))}
-}
-
 func replicas(n int32) string {
 	if n == 1 {
 		return "1 replica"
 	}
 	return fmt.Sprintf("%d replicas", n)
-}
-
-// until adds when something ends by itself, where it does.
-func until(message string, end time.Time) string {
-	if end.IsZero() {
-		return message
-	}
-	return message + " until " + end.UTC().Format(time.RFC3339)
 }

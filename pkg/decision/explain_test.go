@@ -35,7 +35,7 @@ func TestFindings(t *testing.T) {
 		{
 			"a zero that a person made",
 			Decision{Native: true, Mode: Stabilised, Stranded: ForeignZero, HPA: asleep},
-			"ScaledToZero", "by somebody other than HPA worker, which therefore is disabled and will not wake the workload. Set replicas of the scale target to 1",
+			"ScaledToZero", "outside HPA worker, so the HPA is disabled and will not scale from zero. Set replicas of the scale target to 1",
 		},
 		{
 			"the HPA's own zero that it has forgotten",
@@ -50,12 +50,12 @@ func TestFindings(t *testing.T) {
 		{
 			"two owners, of KEDA's",
 			sharedBy(Owners{Names: []string{"keda-hpa-a (ScaledObject a)", "native"}}),
-			"SharedTarget", "apps/Deployment/worker is scaled by HPAs keda-hpa-a (ScaledObject a) and native: while it has pods, the HPA controller lets none of them scale. Leave one",
+			"SharedTarget", "apps/Deployment/worker is scaled by HPAs keda-hpa-a (ScaledObject a) and native: the HPA controller disables all of them while it has pods. Delete all but one",
 		},
 		{
 			"a thousand owners",
 			sharedBy(Owners{Names: []string{"a", "b", "c"}, More: 997}),
-			"SharedTarget", "is scaled by HPAs a, b, c and 997 more: while",
+			"SharedTarget", "is scaled by HPAs a, b, c and 997 more: the HPA controller",
 		},
 		{
 			"several HPAs",
@@ -93,6 +93,16 @@ func TestNoFindings(t *testing.T) {
 			if c.Type != "ScalingActive" && c.Type != "AbleToScale" {
 				t.Errorf("%s: finding %+v", name, c)
 			}
+		}
+	}
+}
+
+func TestWhyNamesTheTolerance(t *testing.T) {
+	for _, mode := range []change{both(), passed} {
+		in := ordinary()
+		both(mode, runs(57), bounded(1, 100), onFile(300))(&in)
+		if why, want := Step(in).Decision.Why(), "list jobs needs 60 replicas; the tolerance holds 57"; !strings.HasPrefix(why, want) {
+			t.Errorf("got %q, want %q", why, want)
 		}
 	}
 }

@@ -132,7 +132,7 @@ func (s *Stepper) answer() {
 
 // errCutOff is the answer of a replica that has seen nothing run, and cannot know whether others have
 // woken the workload since.
-var errCutOff = fmt.Errorf("%w: neither the API server nor the store answers", ErrUnobserved)
+var errCutOff = fmt.Errorf("%w: the API server and the state store are both unavailable", ErrUnobserved)
 
 // isLost reports whether there is only errCutOff to say. KEDA asks again at an error, and may reach
 // a replica that knows.

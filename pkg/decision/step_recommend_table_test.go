@@ -107,7 +107,7 @@ func TestStepFallsBack(t *testing.T) {
 		},
 		{
 			"too old is not failing", both(to(9, false), ago(failingSince, 60), func(in *Input) { in.Elapsed = second(50) }),
-			"Held trigger not read: list jobs: the last reading is older than 45s, Decider -1, Recommended 0, Stabilized none, Limited none, CooldownUntil never",
+			"Held trigger not read: list jobs: the last value is older than 45s, Decider -1, Recommended 0, Stabilized none, Limited none, CooldownUntil never",
 			"",
 		},
 		{
@@ -223,7 +223,7 @@ func TestStepNotesActivity(t *testing.T) {
 		{"the first failed", both(failing, beside(12), ago(lastActive, 3)), "Decider 1", "stored LastActive 10000"},
 		{
 			"too old", both(ago(lastActive, 70), func(in *Input) { in.Record.Readings[0].At -= second(43.000000001) }),
-			"Held trigger not read: list jobs: the last reading is older than 45s, Decider -1, Recommended 0, Stabilized none, Limited none, LastActive 9932, CooldownUntil never",
+			"Held trigger not read: list jobs: the last value is older than 45s, Decider -1, Recommended 0, Stabilized none, Limited none, LastActive 9932, CooldownUntil never",
 			"",
 		},
 		{

@@ -118,7 +118,7 @@ func TestStepSeeds(t *testing.T) {
 		},
 		{
 			"blind, and not read", blind,
-			"Held trigger not read: no reading yet of list jobs, Decider -1, Recommended 0, Stabilized none, Limited none, CooldownUntil never",
+			"Held trigger not read: waiting for the first value of list jobs, Decider -1, Recommended 0, Stabilized none, Limited none, CooldownUntil never",
 			"stored Readings (), SeenSince 10002, History highs 4@10002, lows 4@10000",
 		},
 		{
@@ -155,7 +155,7 @@ func TestStepSeeds(t *testing.T) {
 		},
 		{
 			"blind, asleep, and not read", both(asleep, blind),
-			"Err trigger not read: no reading yet of list jobs, Replicas 0, Awake false, Active false, Value 0, Current 0, Status 0, Running 0, Decider -1, Recommended 0, Stabilized none, Limited none, EverActive false, CooldownUntil never",
+			"Err trigger not read: waiting for the first value of list jobs, Replicas 0, Awake false, Active false, Value 0, Current 0, Status 0, Running 0, Decider -1, Recommended 0, Stabilized none, Limited none, EverActive false, CooldownUntil never",
 			"stored Readings (), SeenSince 10002, EverActive false",
 		},
 	})

@@ -104,7 +104,7 @@ func TestHeldForSeveralTriggers(t *testing.T) {
 	several(2)(&in)
 	in.Record.Readings[3].At -= time.Hour
 	in.Observation.Spec = 20_000 // more than the others ask for
-	const want = "trigger not read: timeout\ntrigger not read: timeout\ntrigger not read: list 2: the last reading is older than 45s"
+	const want = "trigger not read: timeout\ntrigger not read: timeout\ntrigger not read: list 2: the last value is older than 45s"
 	if held := Step(in).Decision.Held; held == nil || held.Error() != want {
 		t.Errorf("held for %v, want %s", held, want)
 	}
@@ -127,12 +127,12 @@ func TestTracesOfWhatWasNotUsable(t *testing.T) {
 		want   TriggerTrace
 	}{
 		{"failed", failing, TriggerTrace{Known: true, Value: 9981, AgeSeconds: 0.001, Error: "timeout"}},
-		{"never read", func(in *Input) { in.Record.Readings = nil }, TriggerTrace{Error: "no reading yet of list jobs"}},
+		{"never read", func(in *Input) { in.Record.Readings = nil }, TriggerTrace{Error: "waiting for the first value of list jobs"}},
 		{"another question", func(in *Input) {
 			in.Record.Readings = []Reading{{Query: "list mails", Known: true}}
-		}, TriggerTrace{Error: "no reading yet of list jobs"}},
+		}, TriggerTrace{Error: "waiting for the first value of list jobs"}},
 		{"stale", func(in *Input) { in.Elapsed = time.Minute }, TriggerTrace{
-			Known: true, Value: 9981, AgeSeconds: 60, Error: "list jobs: the last reading is older than 45s",
+			Known: true, Value: 9981, AgeSeconds: 60, Error: "list jobs: the last value is older than 45s",
 		}},
 	} {
 		in := watched(t, 20, signals()[1])

@@ -122,7 +122,7 @@ func TestInterruptionsLowerNothing(t *testing.T) {
 				got, want := w.ask(t, replica, jobs)
 				w.log = append(w.log, what+": "+got.Why())
 				if got.Err != nil {
-					t.Fatalf("no answer: %v", got.Err)
+					t.Fatalf("cannot serve the metric: %v", got.Err)
 				}
 				if got.Replicas < want.Replicas || want.Active && !got.Active {
 					t.Fatalf("%d replicas, active %v; uninterrupted %d, active %v: %s\n%s", got.Replicas, got.Active,

@@ -51,8 +51,8 @@ func TestTraceOfACount(t *testing.T) {
 		{"a part of a replica is one", Reading{Known: true, At: now, Value: 2.1}, 3, ""},
 		{"more than there can be", Reading{Known: true, At: now, Value: 1e12}, math.MaxInt32, ""},
 		{"as old as it may be", Reading{Known: true, At: now - GapLimit, Value: 2}, 2, ""},
-		{"older", Reading{Known: true, At: now - GapLimit - 1, Value: 2}, 0, "jobs at a: the last reading is older than 45s"},
-		{"never read", Reading{}, 0, "no reading yet of jobs at a"},
+		{"older", Reading{Known: true, At: now - GapLimit - 1, Value: 2}, 0, "jobs at a: the last value is older than 45s"},
+		{"never read", Reading{}, 0, "waiting for the first value of jobs at a"},
 	} {
 		test.reading.Query = "jobs at a"
 		got := Basis{Policy: p, Readings: []Reading{test.reading}, Clock: now}.Triggers()[0]

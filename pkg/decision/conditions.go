@@ -1,0 +1,131 @@
+package decision
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dashpot-project/dashpot/pkg/algorithm"
+)
+
+// Condition is one finding, with the HPA's own type and reason words where the HPA
+// has them.
+type Condition struct {
+	Type    string `json:"type"`
+	Status  bool   `json:"status"`
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+}
+
+func conditions(d Decision) []Condition {
+	list := []Condition{scalingActive(d)}
+	if r := d.Stabilized.Reason; r != "" {
+		list = append(list, Condition{"AbleToScale", true, string(r), until("the stabilization windows allow "+replicas(d.Stabilized.Replicas), d.Stabilized.Until)})
+	}
+	if r := d.Limited.Reason; r != "" {
+		list = append(list, Condition{"ScalingLimited", r != algorithm.DesiredWithinRange, string(r), until("the scaling policies and replica limits allow "+replicas(d.Limited.Replicas), d.Limited.Until)})
+	}
+	if d.Held != nil {
+		list = append(list, Condition{"Held", true, "Held", d.Why()})
+	}
+	switch {
+	case d.Degraded:
+		list = append(list, Condition{"Degraded", true, "StoreUnreachable", "the state store (Redis) is unavailable, so this Dashpot pod uses its local state; triggers with behavior do not scale down"})
+	case d.Stale:
+		list = append(list, Condition{"Degraded", true, "APIServerUnreachable", "the API server is unavailable, so Dashpot uses the last known replica count; triggers with behavior do not scale down"})
+	}
+	if d.OpenLoop {
+		list = append(list, Condition{"OpenLoop", true, "NotObserved", "Dashpot does not watch the cluster, and assumes that its last decision was applied"})
+	}
+	list = append(list, hpaFindings(d)...)
+	if errors.Is(d.Err, ErrAmbiguousTarget) {
+		list = append(list, Condition{"AmbiguousTarget", true, "AmbiguousTarget", oneLine(d.Err)})
+	}
+	if o := d.Overruled; o.Times > 0 {
+		list = append(list, Condition{"Overruled", true, "ReplicasSetByOthers", fmt.Sprintf(
+			"another client set replicas to %d, overriding Dashpot %d times within an hour. "+
+				"Remove replicas from the workload's manifest, and check for a second autoscaler", o.To, o.Times)})
+	}
+	if d.ZeroReason != "" {
+		list = append(list, Condition{"ScaledToZero", true, "NotByDashpot", d.ZeroReason})
+	}
+	return list
+}
+
+// hpaFindings say what of the HPA that reads the metric is in the way, each with its fix.
+func hpaFindings(d Decision) []Condition {
+	fix := "Set in the ScaledObject, advanced.horizontalPodAutoscalerConfig:\n" + TransparentBehavior
+	if d.Native {
+		fix = "Set in its spec:\n" + TransparentBehavior
+	}
+	if d.HPA.Others {
+		fix = "The fix also affects the HPA's other metrics, so move them to Dashpot first. " + fix
+	}
+	var list []Condition
+	if d.Mode == Stabilised && d.HPA.Target > 0 && len(d.HPA.Opaque) > 0 {
+		list = append(list, Condition{"HPANotTransparent", true, "HPANotTransparent",
+			fmt.Sprintf("HPA %s applies its own behavior on top of Dashpot's: %s. %s", d.HPA.Name, strings.Join(d.HPA.Opaque, "; "), fix)})
+	}
+	if d.Swallowed {
+		list = append(list, Condition{"SwallowedByTolerance", true, "SwallowedByTolerance",
+			fmt.Sprintf("HPA %s does not scale from %d to %d replicas, because the change is within its tolerance. %s", d.HPA.Name, d.Current, d.Replicas, fix)})
+	}
+	if d.CanSleep && d.HPA.CannotWake != "" {
+		list = append(list, Condition{"CannotWake", true, "CannotWake", fmt.Sprintf("HPA %s: %s", d.HPA.Name, d.HPA.CannotWake)})
+	}
+	if d.Stranded != "" {
+		list = append(list, Condition{"ScaledToZero", true, string(d.Stranded), d.stranded()})
+	}
+	if len(d.HPA.Owners.Names) > 0 {
+		list = append(list, Condition{"SharedTarget", true, "SharedTarget", fmt.Sprintf(
+			"%s is scaled by HPAs %s: the HPA controller disables all of them while it has pods. Delete all but one", d.Key.Target, d.HPA.Owners)})
+	}
+	return list
+}
+
+// String is a list in words: a, b and c.
+func (o Owners) String() string {
+	parts := slices.Clone(o.Names)
+	if o.More > 0 {
+		parts = append(parts, fmt.Sprintf("%d more", o.More))
+	}
+	if len(parts) < 2 {
+		return strings.Join(parts, "")
+	}
+	last := len(parts) - 1
+	return strings.Join(parts[:last], ", ") + " and " + parts[last]
+}
+
+// stranded says whose zero a workload is at that its HPA does not wake, and the fix.
+func (d Decision) stranded() string {
+	if d.Stranded == LostCondition {
+		return fmt.Sprintf("HPA %s scaled to zero, but lost its ScaledToZero condition, so it will not scale from zero. "+
+			"Set replicas of the scale target to 1 or more, or set the condition to True again in the HPA's status; "+
+			"if it happens every time, the feature gate HPAScaleToZero is off in kube-controller-manager", d.HPA.Name)
+	}
+	return fmt.Sprintf("replicas was set to 0 outside HPA %s, so the HPA is disabled and will not scale from zero. "+
+		"Set replicas of the scale target to 1 or more, and the HPA takes over", d.HPA.Name)
+}
+
+// scalingActive says with upstream's reasons whether the triggers could be used.
+func scalingActive(d Decision) Condition {
+	err := cmp.Or(d.Err, d.Held)
+	if d.Fallback {
+		err = &notReadError{d.Basis}
+	}
+	if err != nil {
+		return Condition{"ScalingActive", false, "FailedGetExternalMetric", oneLine(err)}
+	}
+	return Condition{"ScalingActive", true, "ValidMetricFound", fmt.Sprintf("%s needs %s", d.decider(), replicas(d.Recommended))}
+}
+
+// until adds when something ends by itself, where it does.
+func until(message string, end time.Time) string {
+	if end.IsZero() {
+		return message
+	}
+	return message + " until " + end.UTC().Format(time.RFC3339)
+}
