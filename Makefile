@@ -12,7 +12,7 @@ export GOGC = 400
 QUICK := '-gcflags=all=-l -dwarf=false' -gcflags=std=
 
 TOOLS := $(CURDIR)/bin/tools
-MODULES := . test/conformance test/chart test/chart/crds tools tools/release
+MODULES := . test/conformance test/chart test/chart/crds tools/lint tools/release
 LINT := $(TOOLS)/golangci-lint run --build-tags e2e,bench
 
 FUZZTIME ?= 60s
@@ -167,7 +167,7 @@ vuln: $(TOOLS)/govulncheck ## Check the programs against the Go vulnerability da
 	$< -db $(VULNDB) ./cmd/scaler ./cmd/adapter
 
 # `go tool` ignores build flags, so the tools are built from the go.mod that pins them.
-$(TOOLS)/golangci-lint $(TOOLS)/controller-gen: tools/go.mod
+$(TOOLS)/golangci-lint $(TOOLS)/controller-gen: tools/lint/go.mod
 $(TOOLS)/actionlint $(TOOLS)/cyclonedx-gomod $(TOOLS)/govulncheck: tools/release/go.mod
 $(TOOLS)/helm: test/chart/go.mod
 $(TOOLS)/%:

@@ -1,5 +1,5 @@
 // The module of the tools: their dependencies stay out of Dashpot's.
-module github.com/dashpot-project/dashpot/tools
+module github.com/dashpot-project/dashpot/tools/lint
 
 go 1.26.0
 
