@@ -79,7 +79,7 @@ func startAdapters(ctx context.Context, dir, state string) (err error) {
 	_, _, authority := env.cluster.ServingFiles()
 	tokenFile, file := filepath.Join(dir, "token"), filepath.Join(dir, "delegates.yaml")
 	delegate := func(name, address, match string) string {
-		return fmt.Sprintf("- {name: %s, url: %q, caFile: %q, tokenFile: %q, match: {%s}}\n", name, "https://"+address, authority, tokenFile, match)
+		return fmt.Sprintf("- {name: %s, url: %q, caFile: %q, tokenFile: %q, timeout: 2s, match: {%s}}\n", name, "https://"+address, authority, tokenFile, match)
 	}
 	delegates := "delegates:\n" + delegate("keda", env.front.address, "labels: [scaledobject.keda.sh/name]")
 	if scenario.Full() {

@@ -64,7 +64,7 @@ func usageRefused() []usageCase {
 	}
 	absent := refused("value-missing", utilization, "", "value")
 	delete(absent.metadata, "value")
-	typed := refused("type", "", "50", "type: no longer a key")
+	typed := refused("type", "", "50", "type: removed in KEDA")
 	typed.metadata["type"] = utilization
 	bare := refused("request-missing", utilization, "50", "has no request for cpu")
 	bare.bare = true

@@ -114,7 +114,7 @@ func garbageOf(redis, prometheus, closed string) []garbage {
 		{"fullwidth-number", triggers(list("listLength", "\u202e５\U0001f680")), "Ready", "listLength "},
 		{"no-type", triggers(trigger("\x00\ufffd no such type", map[string]string{})), "Ready", "no such type"},
 		{"nul-in-key", triggers(trigger("redis", map[string]string{"address": redis, "list\x00Name": "\x00", "listLength": "5"})), "Ready", "listName"},
-		{"no-secret", triggers(secret), "Ready", "there is no Secret"},
+		{"no-secret", triggers(secret), "Ready", "missing not found"},
 		{"long-query", triggers(query(prometheus, "sum("+strings.Repeat("x", 100<<10)+")")), "Ready", "at most 65536 are allowed"},
 		{"sixteen-triggers", triggers(sixteen...), "ScalingActive", "connection refused"},
 		{"closed-port", triggers(query("http://"+closed, "up")), "ScalingActive", "connection refused"},
