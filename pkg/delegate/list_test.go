@@ -44,7 +44,7 @@ func TestNamesOfOneThatDoesNotAnswer(t *testing.T) {
 	want := []string{"queue", "requests"}
 	for _, next := range []http.HandlerFunc{
 		resources("queue"), saying(500, "broken"), saying(200, "garbage"),
-		func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
+		func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
 	} {
 		handler = next
 		if got := set.List(t.Context()); !slices.Equal(got, want) {

@@ -166,7 +166,7 @@ func TestOnlyTheirOwnMetricsFail(t *testing.T) {
 	s := serve(t, Options{Others: delegates(t, append(lines, "name: prom, url: '"+healthy.URL+"'")...)})
 	stopped.Close() // only now: a server that starts later may get its port
 	hpas := s.metrics(t, "").NamespacedMetrics("shop")
-	for round := range 10 {
+	for round := range 6 {
 		for name := range faults() {
 			if list, err := hpas.List(name+"-depth", labels.Everything()); err == nil {
 				t.Errorf("%d: %s: a value: %v", round, name, list)

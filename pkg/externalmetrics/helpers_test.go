@@ -67,6 +67,21 @@ type served struct {
 	stop    func() error
 }
 
+// closingListener closes its connections when the test ends. A graceful shutdown would wait
+// a second for idle HTTP/2 clients.
+type closingListener struct {
+	net.Listener
+	test context.Context
+}
+
+func (l closingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err == nil {
+		context.AfterFunc(l.test, func() { _ = conn.Close() })
+	}
+	return conn, err
+}
+
 // serve runs a server until the test ends. What the options leave open is filled in:
 // the cluster, and the StabilizedMetric shop/jobs of the value 7.5.
 func serve(tb testing.TB, o Options) served {
@@ -94,7 +109,7 @@ func serve(tb testing.TB, o Options) served {
 			if err == nil {
 				opened <- listener.Addr().String()
 			}
-			return listener, err
+			return closingListener{listener, tb.Context()}, err
 		})
 	}()
 	select {

@@ -156,6 +156,7 @@ func TestASelectorThatMatches(t *testing.T) {
 // An evaluation that does not end by itself is ended, long before the HPA controller
 // gives up, and says so.
 func TestEveryRequestHasADeadline(t *testing.T) {
+	t.Parallel()
 	s := serve(t, Options{Evaluator: decide(func(ctx context.Context, _ scaling.Request) scaling.Decision {
 		<-ctx.Done()
 		return scaling.Decision{Err: ctx.Err()}

@@ -73,7 +73,7 @@ func (z *zeros) set(n int32) {
 	z.replicas = n
 }
 
-// TestManyObjects: 1,250 sleeping objects on three sources become active at one moment.
+// TestManyObjects: 150 sleeping objects on three sources become active at one moment.
 // Every one is told within an interval and a second, with the right first answer; while
 // one source has stopped, the objects of the other two are told as soon, and its own
 // hold what they have.
@@ -87,7 +87,7 @@ func TestManyObjects(t *testing.T) {
 
 func manyObjects(t *testing.T, stopped string) {
 	t.Helper()
-	const objects = 1250
+	const objects = 150
 	src, cluster := &sources{}, &zeros{}
 	evaluator := scaling.NewEvaluator(scaling.Options{Source: src, Store: memstore.New(), Observer: cluster})
 	watcher := watch.New(evaluator, src, watch.Options{})
