@@ -86,6 +86,7 @@ func (p parts) run(ctx context.Context) (err error) {
 		Source: p.Metrics.Source(p.triggers), Store: p.Metrics.Store(records), Observer: p.observer, OnDecision: p.onDecision(told),
 		MaxPolicies: p.options.MaxPolicies, MaxPerNamespace: p.options.MaxPerNamespace, ForgetAfter: p.options.ForgetAfter,
 	})
+	defer process.Flush(ctx, evaluator, p.Log)
 	server, err := p.server(evaluator)
 	if err != nil {
 		return err

@@ -65,6 +65,7 @@ func (p parts) run(ctx context.Context) (err error) {
 		Source: measured, Store: p.Metrics.Store(records), Observer: p.view.view(), OnDecision: p.onDecision(),
 		MaxPolicies: p.options.MaxPolicies, MaxPerNamespace: p.options.MaxPerNamespace, ForgetAfter: p.options.ForgetAfter,
 	})
+	defer process.Flush(ctx, evaluator, p.Log)
 	watcher := watch.New(evaluator, measured, watch.Options{MaxStreams: p.options.maxStreams, MaxPerNamespace: p.options.MaxPerNamespace})
 	pokes := pokes{records.Redis, watcher}
 	p.Metrics.ShowPolicies(evaluator.Current)

@@ -3,6 +3,8 @@ package process
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -63,4 +65,17 @@ func (r Records) Close() error {
 		return nil
 	}
 	return r.Redis.Close()
+}
+
+// flushTimeout leaves room for draining requests within a pod's default 30 s grace period.
+const flushTimeout = 5 * time.Second
+
+// Flush saves the evaluator's unsaved state at shutdown, even if ctx is already canceled.
+// Call it before closing the store. A Redis outage is logged and does not fail the shutdown.
+func Flush(ctx context.Context, evaluator *scaling.Evaluator, log *slog.Logger) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
+	defer cancel()
+	if err := evaluator.Close(ctx); err != nil {
+		log.Warn("failed to save scaling state at shutdown; other pods continue from the last saved state", "error", err)
+	}
 }
