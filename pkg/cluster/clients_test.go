@@ -8,6 +8,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -21,10 +22,10 @@ func TestOpenLoop(t *testing.T) {
 
 func TestInstanceID(t *testing.T) {
 	system := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kube-system", UID: "the-cluster"}}
-	if id, err := newFakes(system).clients().InstanceID(t.Context()); id != "the-cluster" || err != nil {
+	if id, err := clientsOf(clustertest.NewServer(system)).InstanceID(t.Context()); id != "the-cluster" || err != nil {
 		t.Errorf("got %q, %v", id, err)
 	}
-	if id, err := newFakes().clients().InstanceID(t.Context()); err == nil {
+	if id, err := clientsOf(clustertest.NewServer()).InstanceID(t.Context()); err == nil {
 		t.Errorf("without the namespace: %q and no error", id)
 	}
 }

@@ -1,11 +1,11 @@
-// Package cluster shows pkg/scaling what the Kubernetes API knows of a workload.
+// Package cluster connects Dashpot to the Kubernetes API.
 //
-// It is the one place where API types become plain structs. Every informer does
-// so in its transform, so that what stays in memory is a handful of fields per
-// object: no pod templates, no managedFields, no status that nobody reads.
+//   - [Observer] reports the replicas, bounds and HPA of a scale target.
+//   - [OpenLoop] replaces the Observer in a process that has no cluster.
+//   - [Pods] measures the CPU and memory usage of pods.
+//   - [Policies] builds policies from StabilizedMetrics and their Secrets.
+//   - [Statuses] and [Events] report decisions to users.
 //
-// Observer is the scaling.Observer over those informers, either of what KEDA scales
-// or of native HPAs; OpenLoop is the one for a process without a cluster. Policies are
-// those that StabilizedMetrics and the Secrets they name ask for. Events and Statuses
-// tell users what has become of theirs.
+// Informers convert each object to a small struct as it arrives, so pod templates and
+// managed fields do not stay in memory.
 package cluster

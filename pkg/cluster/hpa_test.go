@@ -10,6 +10,7 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -70,7 +71,7 @@ func TestMetricOfTheHPA(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			so := newScaledObject(object(t, "ScaledObject", test.spec))
+			so := newScaledObject(clustertest.Object(t, "ScaledObject", test.spec))
 			h := newHPA(kedaHPA(t, hpaSpec(transparent, test.metrics...), "{}"))
 			got := observation(so, h, replicas{1, 1, 7}, "jobs")
 			if got.HPA.Name != "keda-hpa-worker" || got.HPA.Target != test.target || got.ValueType != test.value {
@@ -105,7 +106,7 @@ func TestTolerance(t *testing.T) {
 // The controller multiplies: 9m is 9 * 0.001, whose last bit differs from 9 / 1000.
 func TestToleranceIsTheControllersFloat(t *testing.T) {
 	for n := range 1000 {
-		rules := parse[autoscalingv2.HPAScalingRules](t, fmt.Sprintf("tolerance: %dm", n))
+		rules := clustertest.Parse[autoscalingv2.HPAScalingRules](t, fmt.Sprintf("tolerance: %dm", n))
 		if got, want := toleranceOf(rules), float64(n)*0.001; got != want {
 			t.Errorf("%dm is %v, want %v", n, got, want)
 		}
@@ -219,7 +220,7 @@ func FuzzCutTriggerPrefix(f *testing.F) {
 // All of KEDA's prometheus triggers have one metric name. What KEDA serves itself, with
 // metricType Value, is none of ours.
 func TestValueOfAnothersTrigger(t *testing.T) {
-	so := newScaledObject(object(t, "ScaledObject", `
+	so := newScaledObject(clustertest.Object(t, "ScaledObject", `
 scaleTargetRef: {name: worker}
 triggers:
 - {type: prometheus, metricType: Value, metadata: {threshold: "100"}}

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -15,7 +16,7 @@ func (o *Observer) noteScaledObject(obj any) {
 	if so, ok := obj.(*scaledObject); ok {
 		o.wantKind(so.target.GroupKind)
 	}
-	o.changed.ring()
+	o.changed.Broadcast()
 }
 
 // jobObservation is that of a ScaledJob, whose bounds are KEDA's own business.
@@ -23,12 +24,12 @@ var jobObservation = scaling.Observation{Job: true, Bounds: algorithm.Bounds{Min
 
 // lookAtKEDA is Observe of a ScaledObject without the waiting.
 func (o *Observer) lookAtKEDA(ref scaling.Ref, metric string) (scaling.Observation, error) {
-	so, ok := find[scaledObject](o.scaledObjects, ref.Namespace, ref.Name)
+	so, ok := informer.Get[scaledObject](o.scaledObjects, ref.Namespace, ref.Name)
 	if !ok {
-		if _, isJob := find[scaledJob](o.scaledJobs, ref.Namespace, ref.Name); isJob && o.scaledObjects.isListed() {
+		if _, isJob := informer.Get[scaledJob](o.scaledJobs, ref.Namespace, ref.Name); isJob && o.scaledObjects.Synced() {
 			return jobObservation, nil
 		}
-		return scaling.Observation{}, o.scaledObjects.unobserved(ref.Namespace, ref.Name)
+		return scaling.Observation{}, o.scaledObjects.NotFound(ref.Namespace, ref.Name)
 	}
 	if so.problem != nil {
 		return scaling.Observation{}, so.problem
@@ -36,12 +37,12 @@ func (o *Observer) lookAtKEDA(ref scaling.Ref, metric string) (scaling.Observati
 	known := scaling.Observation{Target: so.target.String()}
 	// An HPA that does not exist is no reason to wait: KEDA writes it only after the
 	// metric's name is known, and deletes it while it is paused.
-	h, ok := find[hpa](o.hpas, so.Namespace, so.hpaName)
-	if !ok && !o.hpas.isListed() {
-		return known, o.hpas.unobserved(so.Namespace, so.hpaName)
+	h, ok := informer.Get[hpa](o.hpas, so.Namespace, so.hpaName)
+	if !ok && !o.hpas.Synced() {
+		return known, o.hpas.NotFound(so.Namespace, so.hpaName)
 	}
 	if _, watched := o.workloads[so.target.GroupKind]; h == nil && !watched {
-		return known, fmt.Errorf("replicas of %s: %w", so.target, o.hpas.unobserved(so.Namespace, so.hpaName))
+		return known, fmt.Errorf("replicas of %s: %w", so.target, o.hpas.NotFound(so.Namespace, so.hpaName))
 	}
 	counts, err := o.replicasOf(so.Namespace, so.target, h)
 	if err != nil {
@@ -89,9 +90,9 @@ func observation(so *scaledObject, h *hpa, counts replicas, metric string) scali
 // ScaledJob if it is one. Its UID is empty if the object has not been seen.
 func (o *Observer) Reference(ref scaling.Ref) corev1.ObjectReference {
 	about := corev1.ObjectReference{APIVersion: kedaGroup + "/" + kedaVersion, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}
-	if so, ok := find[scaledObject](o.scaledObjects, ref.Namespace, ref.Name); ok {
+	if so, ok := informer.Get[scaledObject](o.scaledObjects, ref.Namespace, ref.Name); ok {
 		about.UID = so.UID
-	} else if job, ok := find[scaledJob](o.scaledJobs, ref.Namespace, ref.Name); ok {
+	} else if job, ok := informer.Get[scaledJob](o.scaledJobs, ref.Namespace, ref.Name); ok {
 		about.Kind, about.UID = kindScaledJob, job.UID
 	}
 	return about

@@ -10,10 +10,11 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	kruntime "k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 )
 
-// What stays of 10,000 HPAs without an External metric, of 1,000 with one, and of 1,000
-// StabilizedMetrics, in bytes of heap per object.
+// Heap bytes per cached HPA.
 func BenchmarkMemory(b *testing.B) {
 	deepCopies := func(h *autoscalingv2.HorizontalPodAutoscaler) func(i int) any {
 		return func(i int) any {
@@ -25,7 +26,6 @@ func BenchmarkMemory(b *testing.B) {
 	}
 	foreign := anHPA(b, "cpu", hpaSpec(" {}"), "{}")
 	native := anHPA(b, "jobs", hpaSpec(" {}", "jobs: "+five), "{}")
-	metric := aMetric(b, "jobs", plainMetric)
 	for _, kind := range []struct {
 		name  string
 		count int
@@ -33,11 +33,6 @@ func BenchmarkMemory(b *testing.B) {
 	}{
 		{"HPA without External metric", 10_000, deepCopies(foreign)},
 		{"HPA with External metric", 1000, deepCopies(native)},
-		{"StabilizedMetric", 1000, func(i int) any {
-			u := metric.DeepCopy()
-			u.SetName(fmt.Sprintf("metric-%05d", i))
-			return newStabilizedMetric(u)
-		}},
 	} {
 		b.Run(kind.name, func(b *testing.B) {
 			for b.Loop() {
@@ -70,22 +65,17 @@ func BenchmarkLookups(b *testing.B) {
 		name := fmt.Sprintf("jobs-%04d", i)
 		h, d := anHPA(b, name, hpaSpec(transparent, name+": "+five), "{}"), deployment(&three, 3)
 		h.Spec.ScaleTargetRef.Name, d.Name = name, name
-		objects = append(objects, aMetric(b, name, plainMetric), h, d)
+		objects = append(objects, h, d)
 	}
-	f := newFakes(objects...)
-	o, err := New(f.clients(), Options{Native: true})
-	if err != nil {
-		b.Fatal(err)
-	}
-	p, err := NewPolicies(f.clients(), &parserFake{}, PoliciesOptions{})
+	f := clustertest.NewServer(objects...)
+	o, err := New(clientsOf(f), Options{Native: true})
 	if err != nil {
 		b.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(b.Context())
-	ended := make(chan error, 2)
+	ended := make(chan error, 1)
 	go func() { ended <- o.Run(ctx) }()
-	go func() { ended <- p.Run(ctx) }()
-	for o.Ready() != nil || p.Ready() != nil {
+	for o.Ready() != nil {
 		time.Sleep(time.Millisecond)
 	}
 	ref := jobs
@@ -98,18 +88,8 @@ func BenchmarkLookups(b *testing.B) {
 			}
 		}
 	})
-	b.Run("Metric", func(b *testing.B) {
-		b.ReportAllocs()
-		for b.Loop() {
-			if _, err := p.Metric(ctx, ref.Namespace, ref.Name); err != nil {
-				b.Fatal(err)
-			}
-		}
-	})
 	cancel()
-	for range 2 {
-		if err := <-ended; err != nil {
-			b.Fatal(err)
-		}
+	if err := <-ended; err != nil {
+		b.Fatal(err)
 	}
 }

@@ -75,7 +75,7 @@ func (o *Observer) noteNativeHPA(obj any) {
 	if h, ok := obj.(*nativeHPA); ok && len(h.metrics) > 0 {
 		o.wantKind(h.target.GroupKind)
 	}
-	o.changed.ring()
+	o.changed.Broadcast()
 }
 
 // lookAtNative is Observe of a StabilizedMetric without the waiting.
@@ -85,8 +85,8 @@ func (o *Observer) lookAtNative(namespace, metric string) (scaling.Observation, 
 	switch {
 	case err != nil:
 		return known, err
-	case len(asks) == 0 && !o.hpas.isListed():
-		return known, fmt.Errorf("%s in %s with an External metric named %s: %w: %w", kindHPA, namespace, metric, scaling.ErrUnobserved, o.hpas.unlisted())
+	case len(asks) == 0 && !o.hpas.Synced():
+		return known, fmt.Errorf("%s in %s with an External metric named %s: %w: %w", kindHPA, namespace, metric, scaling.ErrUnobserved, o.hpas.SyncError())
 	case len(asks) == 0:
 		return known, fmt.Errorf("%w: no %s in %s has an External metric named %s", scaling.ErrUnobserved, kindHPA, namespace, metric)
 	}
@@ -132,7 +132,7 @@ type ask struct {
 
 // asking finds everything that asks for a metric, in the order of the HPAs' names.
 func (o *Observer) asking(namespace, metric string) ([]ask, error) {
-	found, err := o.hpas.informer.GetIndexer().ByIndex(byMetric, namespace+"/"+metric)
+	found, err := o.hpas.ByIndex(byMetric, namespace+"/"+metric)
 	if err != nil {
 		return nil, fmt.Errorf("find what asks for metric %s in %s: %w", metric, namespace, err)
 	}

@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -41,9 +43,9 @@ func hpaStatus(conditions ...string) string {
 	return status.String()
 }
 
-func native(t *testing.T, objects ...runtime.Object) (fakes, *Observer) {
+func native(t *testing.T, objects ...runtime.Object) (clustertest.Server, *Observer) {
 	t.Helper()
-	f := newFakes(objects...)
+	f := clustertest.NewServer(objects...)
 	return f, startWith(t, f, Options{Native: true})
 }
 
@@ -79,7 +81,7 @@ func TestNativeHPABecomesAnObservation(t *testing.T) {
 		{"failing is not disabled", zero, failing, func(o *scaling.Observation) { o.ToZero = true }},
 		{"a behavior that never wakes", hpaSpec(percent, "jobs: "+five) + "\nminReplicas: 0\n", "{}", func(o *scaling.Observation) {
 			o.ToZero = true
-			o.HPA.CannotWake = sleepless(parse[autoscalingv2.HPAScalingRules](t, "{policies: [{type: Percent, value: 100, periodSeconds: 15}]}"))
+			o.HPA.CannotWake = sleepless(clustertest.Parse[autoscalingv2.HPAScalingRules](t, "{policies: [{type: Percent, value: 100, periodSeconds: 15}]}"))
 			o.HPA.Opaque = []string{"spec.behavior.scaleUp.policies is Percent 100 per 15 s, want one that allows any jump: Pods 100000 per 1 s"}
 		}},
 		{"and need not", hpaSpec(percent, "jobs: "+five), "{}", func(o *scaling.Observation) {
@@ -181,7 +183,7 @@ func TestNobodyAsks(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				_, o := native(t, objects...)
 				got, took, err := observe(t, o, jobs)
-				wantUnobserved(t, err, test.words)
+				clustertest.WantUnobserved(t, err, test.words)
 				if took != 500*time.Millisecond || !equal(got, scaling.Observation{Native: true, Target: test.target}) {
 					t.Errorf("got %+v after %s, want only the target %q after 500ms", got, took, test.target)
 				}
@@ -205,7 +207,7 @@ func TestNativeHPAOfAnotherKind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, o := native(t, anHPA(t, "worker", rollout, "{}"))
 		_, _, err := observe(t, o, jobs)
-		wantUnobserved(t, err, "replicas of argoproj.io/Rollout/worker", "HorizontalPodAutoscaler shop/worker has not read them yet")
+		clustertest.WantUnobserved(t, err, "replicas of argoproj.io/Rollout/worker", "HorizontalPodAutoscaler shop/worker has not read them yet")
 	})
 	synctest.Test(t, func(t *testing.T) {
 		_, o := native(t, anHPA(t, "worker", broken, able))
@@ -223,15 +225,15 @@ func TestNativeWatchesWhatItNeeds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, o := native(t, cpu, deployment(&three, 3))
 		listed := func(resource string) bool {
-			for _, action := range f.kube.Actions() {
+			for _, action := range f.Kube.Actions() {
 				if action.GetResource().Resource == resource {
 					return true
 				}
 			}
 			return false
 		}
-		if n := len(f.keda.Actions()); n != 0 {
-			t.Errorf("%d requests for custom objects, want none: %v", n, f.keda.Actions())
+		if n := len(f.Dynamic.Actions()); n != 0 {
+			t.Errorf("%d requests for custom objects, want none: %v", n, f.Dynamic.Actions())
 		}
 		if err := o.Ready(); err != nil {
 			t.Errorf("not ready: %v", err)
@@ -240,7 +242,7 @@ func TestNativeWatchesWhatItNeeds(t *testing.T) {
 			t.Error("workloads are watched that no External metric scales")
 		}
 		h := anHPA(t, "worker", hpaSpec(transparent, "jobs: "+five), "{}")
-		if _, err := f.kube.AutoscalingV2().HorizontalPodAutoscalers("shop").Create(t.Context(), h, metav1.CreateOptions{}); err != nil {
+		if _, err := f.Kube.AutoscalingV2().HorizontalPodAutoscalers("shop").Create(t.Context(), h, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		if got, took, err := observe(t, o, jobs); err != nil || got.Spec != 3 || took != 0 {
@@ -249,7 +251,7 @@ func TestNativeWatchesWhatItNeeds(t *testing.T) {
 		if !listed("deployments") || listed("statefulsets") {
 			t.Errorf("deployments are watched: %t, statefulsets: %t; want the first only", listed("deployments"), listed("statefulsets"))
 		}
-		if kept, ok := find[nativeHPA](o.hpas, "shop", "web"); !ok || kept.opaque != nil || kept.metrics != nil {
+		if kept, ok := informer.Get[nativeHPA](o.hpas, "shop", "web"); !ok || kept.opaque != nil || kept.metrics != nil {
 			t.Errorf("of an HPA without External metrics is kept: %+v", kept)
 		}
 	})
@@ -260,13 +262,13 @@ func TestNativeHPAChanges(t *testing.T) {
 	three := int32(3)
 	synctest.Test(t, func(t *testing.T) {
 		f, o := native(t, anHPA(t, "worker", hpaSpec(transparent, "jobs: "+five), "{}"), deployment(&three, 3))
-		hpas := f.kube.AutoscalingV2().HorizontalPodAutoscalers("shop")
+		hpas := f.Kube.AutoscalingV2().HorizontalPodAutoscalers("shop")
 		if _, err := hpas.Update(t.Context(), anHPA(t, "worker", hpaSpec(transparent, "mails: "+five), "{}"), metav1.UpdateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
 		_, _, err := observe(t, o, jobs)
-		wantUnobserved(t, err, "named jobs")
+		clustertest.WantUnobserved(t, err, "named jobs")
 		if got, err := o.Observe(t.Context(), scaling.Ref{Kind: scaling.KindStabilizedMetric, Namespace: "shop", Name: "mails"}, "mails"); err != nil || got.HPA.Name != "worker" {
 			t.Errorf("the new metric: %+v, %v", got.HPA, err)
 		}
@@ -275,7 +277,7 @@ func TestNativeHPAChanges(t *testing.T) {
 		}
 		synctest.Wait()
 		_, err = o.Observe(t.Context(), scaling.Ref{Kind: scaling.KindStabilizedMetric, Namespace: "shop", Name: "mails"}, "mails")
-		wantUnobserved(t, err, "named mails")
+		clustertest.WantUnobserved(t, err, "named mails")
 	})
 }
 
@@ -298,7 +300,7 @@ func TestEachDoorRefusesTheOthersKind(t *testing.T) {
 }
 
 func TestNativeHPAsAreNotListedYet(t *testing.T) {
-	o, err := New(newFakes().clients(), Options{Native: true, Patience: time.Millisecond})
+	o, err := New(clientsOf(clustertest.NewServer()), Options{Native: true, Patience: time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -306,7 +308,7 @@ func TestNativeHPAsAreNotListedYet(t *testing.T) {
 		t.Errorf("Ready before Run: %v", err)
 	}
 	_, _, err = observe(t, o, jobs)
-	wantUnobserved(t, err, "HorizontalPodAutoscalers are not listed yet")
+	clustertest.WantUnobserved(t, err, "HorizontalPodAutoscalers are not listed yet")
 }
 
 // What an HPA wants the metric's labels to be is seen, for its user to be told.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -31,16 +32,16 @@ type Observer struct {
 	patience time.Duration
 	native   bool
 	// scaledObjects and scaledJobs are nil where the HPAs are native.
-	scaledObjects *watch
-	scaledJobs    *watch
-	hpas          *watch
+	scaledObjects *informer.Cache
+	scaledJobs    *informer.Cache
+	hpas          *informer.Cache
 	crowds        crowds
 	// workloads are the kinds of scale targets that are watched themselves. The
 	// replicas of any other kind are in its HPA's status.
-	workloads map[schema.GroupKind]*watch
+	workloads map[schema.GroupKind]*informer.Cache
 	// wanted hands a watch to Run, each of them once. It has room for all.
-	wanted  chan *watch
-	changed bell
+	wanted  chan *informer.Cache
+	changed informer.Signal
 	contact contact
 }
 
@@ -50,41 +51,41 @@ var _ scaling.Observer = (*Observer)(nil)
 func New(c Clients, options Options) (*Observer, error) {
 	o := &Observer{patience: options.Patience, native: options.Native, contact: c.contact}
 	if o.patience == 0 {
-		o.patience = defaultPatience
+		o.patience = informer.DefaultTimeout
 	}
 	var problems []error
-	prepare := func(kind string, informer cache.SharedIndexInformer, convert func(any) any, handler cache.ResourceEventHandler) *watch {
-		w, err := newWatch(kind, informer, convert, handler)
+	prepare := func(kind string, shared cache.SharedIndexInformer, convert func(any) any, handler cache.ResourceEventHandler) *informer.Cache {
+		w, err := informer.New(kind, shared, convert, handler)
 		problems = append(problems, err)
 		return w
 	}
-	ring := func(any) { o.changed.ring() }
+	ring := func(any) { o.changed.Broadcast() }
 
 	core := informers.NewSharedInformerFactory(c.Kubernetes, 0)
 	hpas := core.Autoscaling().V2().HorizontalPodAutoscalers().Informer()
 	if o.native {
-		o.hpas = prepare(kindHPA, hpas, converter(newNativeHPA), o.crowds.arrivals(o.noteNativeHPA))
+		o.hpas = prepare(kindHPA, hpas, informer.Converter(newNativeHPA), o.crowds.arrivals(o.noteNativeHPA))
 		problems = append(problems, hpas.AddIndexers(cache.Indexers{byMetric: metricsOf, byTarget: targetsOf}))
 	} else {
 		version := schema.GroupVersion{Group: kedaGroup, Version: kedaVersion}
 		keda := dynamicinformer.NewDynamicSharedInformerFactory(c.Dynamic, 0)
-		o.scaledObjects = prepare(scaling.KindScaledObject, keda.ForResource(version.WithResource("scaledobjects")).Informer(), converter(newScaledObject), arrivals(o.noteScaledObject))
-		o.scaledJobs = prepare(kindScaledJob, keda.ForResource(version.WithResource("scaledjobs")).Informer(), converter(newScaledJob), arrivals(ring))
+		o.scaledObjects = prepare(scaling.KindScaledObject, keda.ForResource(version.WithResource("scaledobjects")).Informer(), informer.Converter(newScaledObject), informer.OnChange(o.noteScaledObject))
+		o.scaledJobs = prepare(kindScaledJob, keda.ForResource(version.WithResource("scaledjobs")).Informer(), informer.Converter(newScaledJob), informer.OnChange(ring))
 		// Not only the HPAs that carry KEDA's label: KEDA lets the labels of a
 		// ScaledObject, such as Helm's managed-by, replace its own.
-		o.hpas = prepare(kindHPA, hpas, converter(newHPA), o.crowds.arrivals(ring))
+		o.hpas = prepare(kindHPA, hpas, informer.Converter(newHPA), o.crowds.arrivals(ring))
 		problems = append(problems, hpas.AddIndexers(cache.Indexers{byTarget: targetsOf}))
 	}
 	apps := core.Apps().V1()
-	o.workloads = map[schema.GroupKind]*watch{
-		{Group: appsv1.GroupName, Kind: "Deployment"}:  prepare("Deployment", apps.Deployments().Informer(), converter(newDeployment), arrivals(ring)),
-		{Group: appsv1.GroupName, Kind: "StatefulSet"}: prepare("StatefulSet", apps.StatefulSets().Informer(), converter(newStatefulSet), arrivals(ring)),
-		{Group: appsv1.GroupName, Kind: "ReplicaSet"}:  prepare("ReplicaSet", apps.ReplicaSets().Informer(), converter(newReplicaSet), arrivals(ring)),
+	o.workloads = map[schema.GroupKind]*informer.Cache{
+		{Group: appsv1.GroupName, Kind: "Deployment"}:  prepare("Deployment", apps.Deployments().Informer(), informer.Converter(newDeployment), informer.OnChange(ring)),
+		{Group: appsv1.GroupName, Kind: "StatefulSet"}: prepare("StatefulSet", apps.StatefulSets().Informer(), informer.Converter(newStatefulSet), informer.OnChange(ring)),
+		{Group: appsv1.GroupName, Kind: "ReplicaSet"}:  prepare("ReplicaSet", apps.ReplicaSets().Informer(), informer.Converter(newReplicaSet), informer.OnChange(ring)),
 	}
 	if err := errors.Join(problems...); err != nil {
 		return nil, fmt.Errorf("observe the cluster: %w", err)
 	}
-	o.wanted = make(chan *watch, 3+len(o.workloads))
+	o.wanted = make(chan *informer.Cache, 3+len(o.workloads))
 	for _, w := range o.always() {
 		o.want(w)
 	}
@@ -92,16 +93,16 @@ func New(c Clients, options Options) (*Observer, error) {
 }
 
 // always are the watches that run from the start.
-func (o *Observer) always() []*watch {
+func (o *Observer) always() []*informer.Cache {
 	if o.native {
-		return []*watch{o.hpas}
+		return []*informer.Cache{o.hpas}
 	}
-	return []*watch{o.scaledObjects, o.scaledJobs, o.hpas}
+	return []*informer.Cache{o.scaledObjects, o.scaledJobs, o.hpas}
 }
 
 // want has a watch run, if it does not yet.
-func (o *Observer) want(w *watch) {
-	if w.wanted.CompareAndSwap(false, true) {
+func (o *Observer) want(w *informer.Cache) {
+	if w.Wanted.CompareAndSwap(false, true) {
 		o.wanted <- w
 	}
 }
@@ -125,7 +126,7 @@ func (o *Observer) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case w := <-o.wanted:
-			running.Go(func() { w.run(ctx, o.changed.ring) })
+			running.Go(func() { w.Run(ctx, o.changed.Broadcast) })
 		}
 	}
 }
@@ -135,9 +136,9 @@ func (o *Observer) Run(ctx context.Context) error {
 // later: what was last seen is then served on.
 func (o *Observer) Ready() error {
 	var missing []error
-	check := func(w *watch) {
-		if w.wanted.Load() && !w.isListed() {
-			missing = append(missing, w.unlisted())
+	check := func(w *informer.Cache) {
+		if w.Wanted.Load() && !w.Synced() {
+			missing = append(missing, w.SyncError())
 		}
 	}
 	for _, w := range o.always() {
@@ -169,7 +170,7 @@ func (o *Observer) Observe(ctx context.Context, ref scaling.Ref, metric string) 
 	if !errors.Is(err, scaling.ErrUnobserved) {
 		return obs, err
 	}
-	return await(ctx, o.patience, &o.changed, func() (scaling.Observation, error) { return o.look(ref, metric) })
+	return informer.Await(ctx, o.patience, &o.changed, func() (scaling.Observation, error) { return o.look(ref, metric) })
 }
 
 // look is Observe without the waiting.
@@ -192,9 +193,9 @@ func (o *Observer) isStale(t target) bool {
 // target of a kind that is watched itself.
 func (o *Observer) replicasOf(namespace string, t target, h *hpa) (replicas, error) {
 	if w, watched := o.workloads[t.GroupKind]; watched {
-		found, ok := find[workload](w, namespace, t.name)
+		found, ok := informer.Get[workload](w, namespace, t.name)
 		if !ok {
-			return replicas{}, w.unobserved(namespace, t.name)
+			return replicas{}, w.NotFound(namespace, t.name)
 		}
 		return found.replicas, nil
 	}

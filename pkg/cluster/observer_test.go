@@ -17,6 +17,7 @@ import (
 	k8stesting "k8s.io/client-go/testing"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -24,40 +25,25 @@ var worker = scaling.Ref{Kind: scaling.KindScaledObject, Namespace: "shop", Name
 
 // inCluster starts an observer over a fake cluster and lets it settle. It is to be
 // called in a bubble, and ends with it.
-func inCluster(t *testing.T, objects ...runtime.Object) (fakes, *Observer) {
+func inCluster(t *testing.T, objects ...runtime.Object) (clustertest.Server, *Observer) {
 	t.Helper()
-	f := newFakes(objects...)
+	f := clustertest.NewServer(objects...)
 	return f, start(t, f)
 }
 
-func start(t *testing.T, f fakes) *Observer {
+func start(t *testing.T, f clustertest.Server) *Observer {
 	t.Helper()
 	return startWith(t, f, Options{})
 }
 
-func startWith(t *testing.T, f fakes, options Options) *Observer {
+func startWith(t *testing.T, f clustertest.Server, options Options) *Observer {
 	t.Helper()
-	o, err := New(f.clients(), options)
+	o, err := New(clientsOf(f), options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	running(t, o.Run)
+	clustertest.Run(t, o.Run)
 	return o
-}
-
-// running runs something in the bubble for as long as the test, and lets it settle.
-func running(t *testing.T, run func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan error, 1)
-	go func() { done <- run(ctx) }()
-	synctest.Wait()
-	t.Cleanup(func() {
-		cancel()
-		if err := <-done; err != nil {
-			t.Errorf("Run: %v", err)
-		}
-	})
 }
 
 // observe is Observe, and how long it took.
@@ -68,22 +54,10 @@ func observe(t *testing.T, o *Observer, ref scaling.Ref) (scaling.Observation, t
 	return obs, time.Since(started), err
 }
 
-func wantUnobserved(t *testing.T, err error, words ...string) {
-	t.Helper()
-	if !errors.Is(err, scaling.ErrUnobserved) {
-		t.Fatalf("got %v, want ErrUnobserved", err)
-	}
-	for _, word := range words {
-		if !strings.Contains(err.Error(), word) {
-			t.Errorf("error %q does not say %q", err, word)
-		}
-	}
-}
-
 func TestObserve(t *testing.T) {
 	three := int32(3)
 	objects := []runtime.Object{
-		object(t, "ScaledObject", plainSpec), deployment(&three, 2),
+		clustertest.Object(t, "ScaledObject", plainSpec), deployment(&three, 2),
 		kedaHPA(t, hpaSpec(transparent, "s0-jobs: {type: AverageValue, averageValue: 5}"), "{}"),
 	}
 	synctest.Test(t, func(t *testing.T) {
@@ -134,7 +108,7 @@ func TestReplicasComeFromTheScaleTarget(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			so := object(t, "ScaledObject", "scaleTargetRef: "+test.ref+"\ntriggers: [{type: external}]\n")
+			so := clustertest.Object(t, "ScaledObject", "scaleTargetRef: "+test.ref+"\ntriggers: [{type: external}]\n")
 			synctest.Test(t, func(t *testing.T) {
 				_, o := inCluster(t, so, test.target)
 				got, _, err := observe(t, o, worker)
@@ -147,8 +121,8 @@ func TestReplicasComeFromTheScaleTarget(t *testing.T) {
 }
 
 func TestOnlyKindsInUseAreWatched(t *testing.T) {
-	listed := func(f fakes, resource string) bool {
-		for _, action := range f.kube.Actions() {
+	listed := func(f clustertest.Server, resource string) bool {
+		for _, action := range f.Kube.Actions() {
 			if action.GetResource().Resource == resource {
 				return true
 			}
@@ -162,7 +136,7 @@ func TestOnlyKindsInUseAreWatched(t *testing.T) {
 				t.Errorf("%s are watched and nothing scales them", resource)
 			}
 		}
-		create(t, f, object(t, "ScaledObject", plainSpec))
+		create(t, f, clustertest.Object(t, "ScaledObject", plainSpec))
 		synctest.Wait()
 		if !listed(f, "deployments") || listed(f, "statefulsets") || listed(f, "replicasets") {
 			t.Errorf("with a ScaledObject of a Deployment: deployments %t, statefulsets %t, replicasets %t; want the first only",
@@ -174,13 +148,13 @@ func TestOnlyKindsInUseAreWatched(t *testing.T) {
 	})
 }
 
-func create(t *testing.T, f fakes, o runtime.Object) {
+func create(t *testing.T, f clustertest.Server, o runtime.Object) {
 	t.Helper()
 	var err error
 	if d, ok := o.(*appsv1.Deployment); ok {
-		_, err = f.kube.AppsV1().Deployments("shop").Create(t.Context(), d, metav1.CreateOptions{})
+		_, err = f.Kube.AppsV1().Deployments("shop").Create(t.Context(), d, metav1.CreateOptions{})
 	} else {
-		err = f.keda.Tracker().Create(scaledObjectsGVR, o, "shop")
+		err = f.Dynamic.Tracker().Create(clustertest.ScaledObjects, o, "shop")
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -193,7 +167,7 @@ func TestObserveWaitsForWhatIsOnItsWay(t *testing.T) {
 		f, o := inCluster(t)
 		go func() {
 			time.Sleep(100 * time.Millisecond)
-			create(t, f, object(t, "ScaledObject", plainSpec))
+			create(t, f, clustertest.Object(t, "ScaledObject", plainSpec))
 			time.Sleep(100 * time.Millisecond)
 			create(t, f, deployment(&three, 0))
 		}()
@@ -207,13 +181,13 @@ func TestObserveWaitsForWhatIsOnItsWay(t *testing.T) {
 // Nothing else happens that would wake who waits.
 func TestObserveWaitsForAScaledObjectAlone(t *testing.T) {
 	three := int32(3)
-	other := object(t, "ScaledObject", plainSpec)
+	other := clustertest.Object(t, "ScaledObject", plainSpec)
 	other.SetName("other")
 	synctest.Test(t, func(t *testing.T) {
 		f, o := inCluster(t, other, deployment(&three, 3))
 		go func() {
 			time.Sleep(100 * time.Millisecond)
-			create(t, f, object(t, "ScaledObject", plainSpec))
+			create(t, f, clustertest.Object(t, "ScaledObject", plainSpec))
 		}()
 		got, took, err := observe(t, o, worker)
 		if err != nil || got.Spec != 3 || took != 100*time.Millisecond {
@@ -232,16 +206,16 @@ func TestUnknownIsNotZero(t *testing.T) {
 		words   []string
 	}{
 		{"no ScaledObject", nil, "", []string{"ScaledObject shop/worker"}},
-		{"no Deployment", []runtime.Object{object(t, "ScaledObject", plainSpec)}, "apps/Deployment/worker", []string{"Deployment shop/worker"}},
-		{"neither a known kind nor an HPA", []runtime.Object{object(t, "ScaledObject", rollout)}, "argoproj.io/Rollout/worker", []string{"argoproj.io/Rollout/worker", "HorizontalPodAutoscaler shop/keda-hpa-worker"}},
-		{"an HPA that has seen nothing yet", []runtime.Object{object(t, "ScaledObject", rollout), kedaHPA(t, hpaSpec(""), "{}")}, "argoproj.io/Rollout/worker", []string{"has not read them yet"}},
+		{"no Deployment", []runtime.Object{clustertest.Object(t, "ScaledObject", plainSpec)}, "apps/Deployment/worker", []string{"Deployment shop/worker"}},
+		{"neither a known kind nor an HPA", []runtime.Object{clustertest.Object(t, "ScaledObject", rollout)}, "argoproj.io/Rollout/worker", []string{"argoproj.io/Rollout/worker", "HorizontalPodAutoscaler shop/keda-hpa-worker"}},
+		{"an HPA that has seen nothing yet", []runtime.Object{clustertest.Object(t, "ScaledObject", rollout), kedaHPA(t, hpaSpec(""), "{}")}, "argoproj.io/Rollout/worker", []string{"has not read them yet"}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				_, o := inCluster(t, test.objects...)
 				got, took, err := observe(t, o, worker)
-				wantUnobserved(t, err, test.words...)
+				clustertest.WantUnobserved(t, err, test.words...)
 				if took != patience || !equal(got, scaling.Observation{Target: test.target}) {
 					t.Errorf("got %+v after %s, want only the target %q after %s", got, took, test.target, patience)
 				}
@@ -257,7 +231,7 @@ func TestObserveEndsWithItsContext(t *testing.T) {
 		defer cancel()
 		started := time.Now()
 		_, err := o.Observe(ctx, worker, "jobs")
-		wantUnobserved(t, err)
+		clustertest.WantUnobserved(t, err)
 		if took := time.Since(started); took != 50*time.Millisecond {
 			t.Errorf("took %s, want 50ms", took)
 		}
@@ -266,29 +240,29 @@ func TestObserveEndsWithItsContext(t *testing.T) {
 
 func TestDeletedIsUnobserved(t *testing.T) {
 	three := int32(3)
-	objects := []runtime.Object{object(t, "ScaledObject", plainSpec), deployment(&three, 3)}
+	objects := []runtime.Object{clustertest.Object(t, "ScaledObject", plainSpec), deployment(&three, 3)}
 	synctest.Test(t, func(t *testing.T) {
 		f, o := inCluster(t, objects...)
 		if _, _, err := observe(t, o, worker); err != nil {
 			t.Fatal(err)
 		}
-		if err := f.kube.AppsV1().Deployments("shop").Delete(t.Context(), "worker", metav1.DeleteOptions{}); err != nil {
+		if err := f.Kube.AppsV1().Deployments("shop").Delete(t.Context(), "worker", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
 		_, _, err := observe(t, o, worker)
-		wantUnobserved(t, err, "Deployment shop/worker")
-		if err := f.keda.Tracker().Delete(scaledObjectsGVR, "shop", "worker"); err != nil {
+		clustertest.WantUnobserved(t, err, "Deployment shop/worker")
+		if err := f.Dynamic.Tracker().Delete(clustertest.ScaledObjects, "shop", "worker"); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
 		_, _, err = observe(t, o, worker)
-		wantUnobserved(t, err, "ScaledObject shop/worker")
+		clustertest.WantUnobserved(t, err, "ScaledObject shop/worker")
 	})
 }
 
 func TestScaledJob(t *testing.T) {
-	job := object(t, "ScaledJob", "jobTargetRef: {template: {}}")
+	job := clustertest.Object(t, "ScaledJob", "jobTargetRef: {template: {}}")
 	synctest.Test(t, func(t *testing.T) {
 		f, o := inCluster(t, job)
 		got, took, err := observe(t, o, worker)
@@ -298,7 +272,7 @@ func TestScaledJob(t *testing.T) {
 		if about := o.Reference(worker); about.Kind != "ScaledJob" || about.UID != "uid-of-worker" {
 			t.Errorf("an Event would be about %+v", about)
 		}
-		create(t, f, object(t, "ScaledObject", plainSpec))
+		create(t, f, clustertest.Object(t, "ScaledObject", plainSpec))
 		synctest.Wait()
 		if about := o.Reference(worker); about.Kind != "ScaledObject" || about.UID != "uid-of-worker" {
 			t.Errorf("an Event would be about %+v", about)
@@ -318,11 +292,11 @@ func TestOtherKindsAreRefusedAtOnce(t *testing.T) {
 
 // A ScaledObject that cannot be read concerns nobody else.
 func TestOneBrokenScaledObject(t *testing.T) {
-	broken := object(t, "ScaledObject", "scaleTargetRef: {name: worker}\nmaxReplicaCount: many\n")
+	broken := clustertest.Object(t, "ScaledObject", "scaleTargetRef: {name: worker}\nmaxReplicaCount: many\n")
 	broken.SetName("broken")
 	three := int32(3)
 	synctest.Test(t, func(t *testing.T) {
-		_, o := inCluster(t, broken, object(t, "ScaledObject", plainSpec), deployment(&three, 3))
+		_, o := inCluster(t, broken, clustertest.Object(t, "ScaledObject", plainSpec), deployment(&three, 3))
 		if _, _, err := observe(t, o, worker); err != nil {
 			t.Errorf("the good one: %v", err)
 		}
@@ -350,10 +324,10 @@ func TestWhatCannotBeListedYet(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				three := int32(3)
-				f := newFakes(object(t, "ScaledObject", plainSpec), object(t, "ScaledJob", "{}"), deployment(&three, 3))
+				f := clustertest.NewServer(clustertest.Object(t, "ScaledObject", plainSpec), clustertest.Object(t, "ScaledJob", "{}"), deployment(&three, 3))
 				var refusing atomic.Bool
 				refusing.Store(true)
-				f.keda.PrependReactor("list", "scaledobjects", func(k8stesting.Action) (bool, runtime.Object, error) {
+				f.Dynamic.PrependReactor("list", "scaledobjects", func(k8stesting.Action) (bool, runtime.Object, error) {
 					return refusing.Load(), nil, test.err
 				})
 				o := start(t, f)
@@ -361,7 +335,7 @@ func TestWhatCannotBeListedYet(t *testing.T) {
 					t.Errorf("Ready: %v", err)
 				}
 				_, _, err := observe(t, o, worker)
-				wantUnobserved(t, err, "ScaledObject shop/worker", test.words)
+				clustertest.WantUnobserved(t, err, "ScaledObject shop/worker", test.words)
 
 				synctest.Wait()
 				refusing.Store(false)
@@ -380,7 +354,7 @@ func TestWhatCannotBeListedYet(t *testing.T) {
 
 func TestNothingIsKnownBeforeRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o, err := New(newFakes().clients(), Options{Patience: time.Second})
+		o, err := New(clientsOf(clustertest.NewServer()), Options{Patience: time.Second})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -388,7 +362,7 @@ func TestNothingIsKnownBeforeRun(t *testing.T) {
 			t.Error("ready before Run")
 		}
 		_, took, err := observe(t, o, worker)
-		wantUnobserved(t, err, "not listed yet")
+		clustertest.WantUnobserved(t, err, "not listed yet")
 		if took != time.Second {
 			t.Errorf("waited %s, want the patience of 1s", took)
 		}

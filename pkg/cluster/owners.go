@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -24,7 +25,7 @@ const maxOwners = 5
 // claimOf is what is kept of every HPA, whoever it asks: what it scales. Two that scale
 // the same are in each other's way, whatever their metrics.
 func claimOf(h *autoscalingv2.HorizontalPodAutoscaler) hpa {
-	claim := hpa{ObjectMeta: identity(h)}
+	claim := hpa{ObjectMeta: informer.Identity(h)}
 	if maker := metav1.GetControllerOfNoCopy(h); maker != nil {
 		claim.maker = maker.Kind + " " + maker.Name
 	}
@@ -125,7 +126,7 @@ func (o *Observer) ownersOf(namespace string, t target) (scaling.Owners, error) 
 	if known {
 		return owners, nil
 	}
-	found, err := o.hpas.informer.GetIndexer().ByIndex(byTarget, key)
+	found, err := o.hpas.ByIndex(byTarget, key)
 	if err != nil {
 		return scaling.Owners{}, fmt.Errorf("find what scales %s in %s: %w", t, namespace, err)
 	}

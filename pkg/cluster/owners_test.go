@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -13,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -66,14 +66,14 @@ func TestOwnersOfATarget(t *testing.T) {
 		three := int32(3)
 		// The first is KEDA's own of the ScaledObject.
 		named := plainSpec + fmt.Sprintf("\nadvanced: {horizontalPodAutoscalerConfig: {name: %s}}\n", test.hpas[0].Name)
-		objects := []runtime.Object{deployment(&three, 3), object(t, "ScaledObject", named)}
+		objects := []runtime.Object{deployment(&three, 3), clustertest.Object(t, "ScaledObject", named)}
 		for _, h := range test.hpas {
 			objects = append(objects, h)
 		}
 		for door, options := range map[scaling.Ref]Options{jobs: {Native: true}, {Kind: scaling.KindScaledObject, Namespace: "shop", Name: "worker"}: {}} {
 			t.Run(test.name+", "+door.Kind, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					got, _, err := observe(t, startWith(t, newFakes(objects...), options), door)
+					got, _, err := observe(t, startWith(t, clustertest.NewServer(objects...), options), door)
 					if err != nil || got.HPA.Owners.String() != test.want || (got.HPA.Owners.Names == nil) != (test.want == "") {
 						t.Errorf("got %+v, %v; want %q", got.HPA.Owners, err, test.want)
 					}
@@ -91,7 +91,7 @@ func TestOwnersComeAndGo(t *testing.T) {
 	turned.Spec.ScaleTargetRef.Name = "mailer"
 	synctest.Test(t, func(t *testing.T) {
 		f, o := native(t, deployment(&three, 3), first)
-		hpas := f.kube.AutoscalingV2().HorizontalPodAutoscalers("shop")
+		hpas := f.Kube.AutoscalingV2().HorizontalPodAutoscalers("shop")
 		want := func(after, want string) {
 			t.Helper()
 			synctest.Wait()
@@ -150,66 +150,13 @@ func TestACrowdIsForgotten(t *testing.T) {
 	}
 }
 
-// shared is a decision on a workload that others scale too.
-func shared(d scaling.Decision, names ...string) scaling.Decision {
-	d.Key.Target, d.HPA.Owners.Names = "apps/Deployment/worker", names
-	return d
-}
-
-// Both doors tell of owners once, and again when there is one left.
-func TestEventsOfSharedTargets(t *testing.T) {
-	const told = "Warning SharedTarget x1: metric jobs: apps/Deployment/worker is scaled by HPAs a and b: while it has pods, the HPA controller lets none of them scale. Leave one"
-	keda := decision(nil, nil)
-	keda.Decider = -1
-	for name, well := range map[string]scaling.Decision{"native": counted(3, 12), "KEDA's": keda} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				f, _, events := reporters(t, 1)
-				for _, step := range []struct {
-					d    scaling.Decision
-					want []string
-				}{
-					{well, nil},
-					{shared(well, "a", "b"), []string{told}},
-					{shared(well, "a", "b", "c"), []string{told}},
-					{well, []string{saidResumed, told}},
-				} {
-					tell(events[0], step.d)
-					wantTold(t, f, step.want...)
-					time.Sleep(time.Minute)
-				}
-			})
-		})
-	}
-}
-
-// While a fallback is in force its source is not well, and nobody is told that it is.
-func TestAFallbackIsTold(t *testing.T) {
-	d := decision(nil, nil)
-	d.Mode, d.Fallback, d.Recommended, d.Awake = scaling.PassThrough, true, 5, true
-	if n, ok := noticeOf(&d); !ok || n != (notice{reasonHeld, "fallback asks for 5; the HPA's own behavior applies"}) {
-		t.Errorf("got %+v, %t", n, ok)
-	}
-}
-
-// The longest names that there may be fit into an Event.
-func TestOwnersFitIntoAnEvent(t *testing.T) {
-	long := hpa{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("n", 253)}, maker: strings.Repeat("K", 63) + " " + strings.Repeat("m", 253)}
-	d := shared(counted(3, 12), slices.Repeat([]string{long.inWords()}, maxOwners)...)
-	d.Key.Target, d.HPA.Owners.More = strings.Repeat("t", 253+63+253), 1_000_000
-	n, ok := noticeOf(&d)
-	if _, _, message := n.event(strings.Repeat("m", 253)); !ok || !strings.HasSuffix(message, " and 1000000 more: while it has pods, the HPA controller lets none of them scale. Leave one") {
-		t.Errorf("%d bytes: %s", len(message), message)
-	}
-}
-
 // A ScaledObject whose HPA KEDA has yet to make is in nobody's way, and is told of the
 // others once it is one of them.
 func TestOwnersBeforeOnesOwnHPA(t *testing.T) {
 	three := int32(3)
 	others := []runtime.Object{anHPA(t, "a", hpaSpec(""), "{}"), anHPA(t, "b", hpaSpec(""), "{}")}
 	synctest.Test(t, func(t *testing.T) {
-		o := startWith(t, newFakes(append(others, deployment(&three, 3), object(t, "ScaledObject", plainSpec))...), Options{})
+		o := startWith(t, clustertest.NewServer(append(others, deployment(&three, 3), clustertest.Object(t, "ScaledObject", plainSpec))...), Options{})
 		got, _, err := observe(t, o, scaling.Ref{Kind: scaling.KindScaledObject, Namespace: "shop", Name: "worker"})
 		if err != nil || got.HPA.Owners.Names != nil {
 			t.Errorf("got %+v, %v; want none", got.HPA.Owners, err)

@@ -19,6 +19,7 @@ import (
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -46,7 +47,7 @@ type Pods struct {
 	idle     time.Duration
 	// wanted has a token while there is a namespace that Run has to watch.
 	wanted  chan struct{}
-	changed bell
+	changed informer.Signal
 
 	mu         sync.Mutex
 	namespaces map[string]*podsOf
@@ -54,7 +55,7 @@ type Pods struct {
 
 // podsOf are the pods of one namespace.
 type podsOf struct {
-	*watch
+	*informer.Cache
 
 	used time.Time
 	// stop ends the watch; nil before Run has started it.
@@ -98,7 +99,7 @@ func (p *Pods) startWanted(ctx context.Context, running *sync.WaitGroup) {
 		if of.stop == nil {
 			var watching context.Context
 			watching, of.stop = context.WithCancel(ctx)
-			running.Go(func() { of.run(watching, p.changed.ring) })
+			running.Go(func() { of.Run(watching, p.changed.Broadcast) })
 		}
 	}
 }
@@ -115,18 +116,18 @@ func (p *Pods) stopUnused() {
 }
 
 // want returns the watch of a namespace's pods, which Run starts if it does not run yet.
-func (p *Pods) want(namespace string) (*watch, error) {
+func (p *Pods) want(namespace string) (*informer.Cache, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	of, ok := p.namespaces[namespace]
 	if !ok {
 		factory := informers.NewSharedInformerFactoryWithOptions(p.client, 0, informers.WithNamespace(namespace))
 		// Nobody waits for a pod, but for the first list.
-		w, err := newWatch("Pod", factory.Core().V1().Pods().Informer(), converter(newPod), cache.ResourceEventHandlerFuncs{})
+		w, err := informer.New("Pod", factory.Core().V1().Pods().Informer(), informer.Converter(newPod), cache.ResourceEventHandlerFuncs{})
 		if err != nil {
 			return nil, err
 		}
-		of = &podsOf{watch: w}
+		of = &podsOf{Cache: w}
 		p.namespaces[namespace] = of
 		select {
 		case p.wanted <- struct{}{}:
@@ -134,7 +135,7 @@ func (p *Pods) want(namespace string) (*watch, error) {
 		}
 	}
 	of.used = time.Now()
-	return of.watch, nil
+	return of.Cache, nil
 }
 
 // Measure returns the pods that a label selector finds in the workload's namespace, or
@@ -159,7 +160,7 @@ func (p *Pods) Measure(ctx context.Context, of scaling.Scope, selector string, m
 	if err != nil {
 		return algorithm.Workload{}, nil, err
 	}
-	pods, err := await(ctx, p.patience, &p.changed, func() ([]algorithm.Pod, error) { return selected(w, of.Namespace, chosen) })
+	pods, err := informer.Await(ctx, p.patience, &p.changed, func() ([]algorithm.Pod, error) { return selected(w, of.Namespace, chosen) })
 	if err != nil {
 		return algorithm.Workload{}, nil, err
 	}
@@ -199,12 +200,12 @@ func (p *Pods) selector(ctx context.Context, of scaling.Scope, given string) (la
 }
 
 // selected are the pods that a selector finds.
-func selected(w *watch, namespace string, selector labels.Selector) ([]algorithm.Pod, error) {
-	if !w.isListed() {
-		return nil, fmt.Errorf("pods of %s: %w: %w", namespace, scaling.ErrUnobserved, w.unlisted())
+func selected(w *informer.Cache, namespace string, selector labels.Selector) ([]algorithm.Pod, error) {
+	if !w.Synced() {
+		return nil, fmt.Errorf("pods of %s: %w: %w", namespace, scaling.ErrUnobserved, w.SyncError())
 	}
 	var pods []algorithm.Pod
-	for _, obj := range w.informer.GetStore().List() {
+	for _, obj := range w.List() {
 		if kept, ok := obj.(*pod); ok && selector.Matches(labels.Set(kept.Labels)) {
 			pods = append(pods, kept.seen)
 		}

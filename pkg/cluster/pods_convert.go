@@ -10,6 +10,7 @@ import (
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 )
 
 // pod is what is used of a Pod: its name and labels, and what the algorithm looks at.
@@ -22,7 +23,7 @@ type pod struct {
 var measured = [...]corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory}
 
 func newPod(p *corev1.Pod) *pod {
-	kept := &pod{ObjectMeta: identity(p)}
+	kept := &pod{ObjectMeta: informer.Identity(p)}
 	kept.Labels = p.Labels
 	kept.seen = algorithm.Pod{
 		Name: p.Name, Phase: algorithm.PodPhase(p.Status.Phase), Deleting: p.DeletionTimestamp != nil,

@@ -12,6 +12,7 @@ import (
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 )
 
 // podInWords is a pod as the algorithm sees it, on one line.
@@ -116,7 +117,7 @@ func TestPods(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			p := parse[corev1.Pod](t, strings.ReplaceAll(tt.manifest, "\n\t\t\t", "\n"))
+			p := clustertest.Parse[corev1.Pod](t, strings.ReplaceAll(tt.manifest, "\n\t\t\t", "\n"))
 			p.Name = "pod"
 			if got := podInWords(newPod(p).seen); got != tt.want {
 				t.Errorf("got  %s\nwant %s", got, tt.want)
@@ -146,7 +147,7 @@ func TestReadings(t *testing.T) {
 		{"memory", "db", ""},
 	}
 	for _, tt := range tests {
-		reading := readingOf(algorithm.Metric{Resource: tt.resource, Container: tt.container}, *parse[[]metricsv1beta1.PodMetrics](t, pods))
+		reading := readingOf(algorithm.Metric{Resource: tt.resource, Container: tt.container}, *clustertest.Parse[[]metricsv1beta1.PodMetrics](t, pods))
 		var words []string
 		for _, name := range slices.Sorted(maps.Keys(reading.Pods)) {
 			r := reading.Pods[name]

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/singleflight"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,10 +24,9 @@ const selectorMemory = time.Minute
 
 // scales reads the selectors of scale targets of any kind that has a scale subresource.
 type scales struct {
-	dynamic dynamic.Interface
-	// discovering has room for one: the mapper belongs to who has put a token in it.
-	discovering chan struct{}
-	mapper      meta.ResettableRESTMapper
+	dynamic   dynamic.Interface
+	discovery singleflight.Group
+	mapper    meta.ResettableRESTMapper
 
 	mu    sync.Mutex
 	known map[string]knownSelector
@@ -39,7 +39,7 @@ type knownSelector struct {
 
 func newScales(c Clients) *scales {
 	return &scales{
-		dynamic: c.Dynamic, discovering: make(chan struct{}, 1), known: map[string]knownSelector{},
+		dynamic: c.Dynamic, known: map[string]knownSelector{},
 		mapper: restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(c.Kubernetes.Discovery())),
 	}
 }
@@ -87,35 +87,23 @@ func (s *scales) remember(key, text string) {
 	s.known[key] = knownSelector{text, now}
 }
 
-// resource finds the resource of a kind in the version that the API server prefers.
-// Discovery takes no context, so that what outlasts this one goes on alone, and nobody
-// starts another beside it.
+// resource finds the preferred resource of a kind. Discovery takes no context, so callers
+// share one lookup, which may outlive them.
 func (s *scales) resource(ctx context.Context, kind schema.GroupKind) (schema.GroupVersionResource, error) {
-	select {
-	case s.discovering <- struct{}{}:
-	case <-ctx.Done():
-		return schema.GroupVersionResource{}, ctx.Err()
-	}
-	type answer struct {
-		mapping *meta.RESTMapping
-		err     error
-	}
-	answered := make(chan answer, 1)
-	go func() {
-		defer func() { <-s.discovering }()
+	done := s.discovery.DoChan(kind.String(), func() (any, error) {
 		mapping, err := s.mapper.RESTMapping(kind)
-		if meta.IsNoMatchError(err) { // it may have been installed since
+		if meta.IsNoMatchError(err) { // the CRD may have been installed since
 			s.mapper.Reset()
-			mapping, err = s.mapper.RESTMapping(kind)
+			return s.mapper.RESTMapping(kind)
 		}
-		answered <- answer{mapping, err}
-	}()
+		return mapping, err
+	})
 	select {
-	case a := <-answered:
-		if a.err != nil {
-			return schema.GroupVersionResource{}, a.err
+	case result := <-done:
+		if mapping, ok := result.Val.(*meta.RESTMapping); ok && result.Err == nil {
+			return mapping.Resource, nil
 		}
-		return a.mapping.Resource, nil
+		return schema.GroupVersionResource{}, result.Err
 	case <-ctx.Done():
 		return schema.GroupVersionResource{}, ctx.Err()
 	}

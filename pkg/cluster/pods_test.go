@@ -26,6 +26,7 @@ import (
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -56,19 +57,19 @@ func newKitchen(t *testing.T, run bool) *kitchen {
 	t.Helper()
 	two := int32(2)
 	d := deployment(&two, 2)
-	d.Spec.Selector = parse[metav1.LabelSelector](t, "{matchLabels: {app: worker}, matchExpressions: [{key: canary, operator: DoesNotExist}]}")
+	d.Spec.Selector = clustertest.Parse[metav1.LabelSelector](t, "{matchLabels: {app: worker}, matchExpressions: [{key: canary, operator: DoesNotExist}]}")
 	mine := map[string]string{"app": "worker", "tier": "back"}
-	f := newFakes(d, labelled("shop", "b", mine), labelled("shop", "a", mine),
+	f := clustertest.NewServer(d, labelled("shop", "b", mine), labelled("shop", "a", mine),
 		labelled("shop", "c", map[string]string{"app": "web", "tier": "back"}), labelled("bank", "d", mine))
 	lists := map[schema.GroupVersionResource]string{podMetrics: "PodMetricsList"}
-	k := &kitchen{kube: f.kube, dynamic: dynamicfake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), lists)}
+	k := &kitchen{kube: f.Kube, dynamic: dynamicfake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), lists)}
 	k.dynamic.PrependReactor("list", "pods", k.metrics)
-	k.kube.Resources = []*metav1.APIResourceList{{GroupVersion: "dashpot.test/v1", APIResources: []metav1.APIResource{
+	k.Kube.Resources = []*metav1.APIResourceList{{GroupVersion: "dashpot.test/v1", APIResources: []metav1.APIResource{
 		{Name: "fleets", SingularName: "fleet", Namespaced: true, Kind: "Fleet"},
 	}}}
-	k.Pods = NewPods(Clients{Kubernetes: k.kube, Dynamic: k.dynamic}, start(t, f), PodsOptions{})
+	k.Pods = NewPods(Clients{Kubernetes: k.Kube, Dynamic: k.dynamic}, start(t, f), PodsOptions{})
 	if run {
-		running(t, k.Run)
+		clustertest.Run(t, k.Run)
 	}
 	return k
 }
@@ -188,7 +189,7 @@ func TestPodsNotSeen(t *testing.T) {
 			started := time.Now()
 			_, _, err := k.Measure(ctx, scopeOf(workerTarget), "", []algorithm.Metric{cpuUse})
 			cancel()
-			wantUnobserved(t, err, "pods of shop", "Pods are not listed yet")
+			clustertest.WantUnobserved(t, err, "pods of shop", "Pods are not listed yet")
 			if took := time.Since(started); took != min(limit, 2*time.Second) {
 				t.Errorf("within %v, it took %v", limit, took)
 			}
@@ -199,7 +200,7 @@ func TestPodsNotSeen(t *testing.T) {
 // lists counts how often pods were listed, by namespace.
 func (k *kitchen) lists() map[string]int {
 	counts := map[string]int{}
-	for _, action := range k.kube.Actions() {
+	for _, action := range k.Kube.Actions() {
 		if action.Matches("list", "pods") {
 			counts[action.GetNamespace()]++
 		}
@@ -220,7 +221,7 @@ func TestNamespacesInUse(t *testing.T) {
 		if got, want := k.lists(), map[string]int{"shop": 1}; !maps.Equal(got, want) {
 			t.Fatalf("listed %v, want %v", got, want)
 		}
-		kept := k.namespaces["shop"].informer.GetStore().List()
+		kept := k.namespaces["shop"].List()
 		for _, obj := range kept {
 			if p, ok := obj.(*pod); !ok || len(p.Annotations) != 0 {
 				t.Errorf("kept %T with annotations %v", obj, p)
@@ -239,7 +240,7 @@ func TestNamespacesInUse(t *testing.T) {
 		if _, watched := k.namespaces["bank"]; watched || len(k.namespaces) != 1 {
 			t.Errorf("watched are %v, want shop alone", slices.Collect(maps.Keys(k.namespaces)))
 		}
-		if err := k.kube.Tracker().Add(labelled("shop", "e", map[string]string{"app": "worker"})); err != nil {
+		if err := k.Kube.Tracker().Add(labelled("shop", "e", map[string]string{"app": "worker"})); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
@@ -335,7 +336,7 @@ func TestDiscoveryHangs(t *testing.T) {
 
 // Every kind that is watched keeps its selector, and one without any says so.
 func TestSelectors(t *testing.T) {
-	selector := parse[metav1.LabelSelector](t, "{matchLabels: {app: worker}}")
+	selector := clustertest.Parse[metav1.LabelSelector](t, "{matchLabels: {app: worker}}")
 	for kind, kept := range map[string]*workload{
 		"Deployment":  newDeployment(&appsv1.Deployment{Spec: appsv1.DeploymentSpec{Selector: selector}}),
 		"StatefulSet": newStatefulSet(&appsv1.StatefulSet{Spec: appsv1.StatefulSetSpec{Selector: selector}}),
@@ -345,7 +346,7 @@ func TestSelectors(t *testing.T) {
 			t.Errorf("%s: %q", kind, kept.selector)
 		}
 	}
-	invalid := parse[metav1.LabelSelector](t, "{matchExpressions: [{key: a, operator: Near}]}")
+	invalid := clustertest.Parse[metav1.LabelSelector](t, "{matchExpressions: [{key: a, operator: Near}]}")
 	for _, s := range []*metav1.LabelSelector{nil, {}, invalid} {
 		if got := selectorText(s); got != "" {
 			t.Errorf("%v: %q", s, got)
@@ -353,8 +354,8 @@ func TestSelectors(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		three := int32(3)
-		f := newFakes(deployment(&three, 3))
-		p := NewPods(f.clients(), start(t, f), PodsOptions{})
+		f := clustertest.NewServer(deployment(&three, 3))
+		p := NewPods(clientsOf(f), start(t, f), PodsOptions{})
 		_, _, err := p.Measure(t.Context(), scopeOf(workerTarget), "", nil)
 		if err == nil || err.Error() != "Deployment shop/worker has no spec.selector: set podSelector" {
 			t.Errorf("got %v", err)

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 )
 
 // KEDA's objects and annotations, version 2.21.
@@ -112,7 +113,7 @@ type triggerManifest struct {
 // newScaledObject reads a ScaledObject. One that cannot be read is kept with its
 // problem: failing here would stop the informer for all of them.
 func newScaledObject(u *unstructured.Unstructured) *scaledObject {
-	so := &scaledObject{ObjectMeta: identity(u)}
+	so := &scaledObject{ObjectMeta: informer.Identity(u)}
 	var m manifest
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &m); err != nil {
 		so.problem = fmt.Errorf("read ScaledObject %s/%s: %w", u.GetNamespace(), u.GetName(), err)
@@ -234,15 +235,7 @@ func (so *scaledObject) otherWakes(asking int) bool {
 // scaledJob is what is used of a ScaledJob: that there is one.
 type scaledJob struct{ metav1.ObjectMeta }
 
-func newScaledJob(u *unstructured.Unstructured) *scaledJob { return &scaledJob{identity(u)} }
-
-// identity is the metadata that stores and events need.
-func identity(o metav1.Object) metav1.ObjectMeta {
-	return metav1.ObjectMeta{
-		Namespace: o.GetNamespace(), Name: o.GetName(),
-		UID: o.GetUID(), ResourceVersion: o.GetResourceVersion(),
-	}
-}
+func newScaledJob(u *unstructured.Unstructured) *scaledJob { return &scaledJob{informer.Identity(u)} }
 
 func valueOr(p *int32, otherwise int32) int32 {
 	if p == nil {

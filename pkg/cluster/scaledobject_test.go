@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -55,7 +56,7 @@ func TestScaledObjectBecomesAnObservation(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			so := newScaledObject(object(t, "ScaledObject", test.spec))
+			so := newScaledObject(clustertest.Object(t, "ScaledObject", test.spec))
 			if so.problem != nil {
 				t.Fatal(so.problem)
 			}
@@ -69,11 +70,11 @@ func TestScaledObjectBecomesAnObservation(t *testing.T) {
 }
 
 func TestNameOfTheHPA(t *testing.T) {
-	if got := newScaledObject(object(t, "ScaledObject", plainSpec)).hpaName; got != "keda-hpa-worker" {
+	if got := newScaledObject(clustertest.Object(t, "ScaledObject", plainSpec)).hpaName; got != "keda-hpa-worker" {
 		t.Errorf("by default: %s, want keda-hpa-worker", got)
 	}
 	named := plainSpec + "advanced: {horizontalPodAutoscalerConfig: {name: mine}}\n"
-	if got := newScaledObject(object(t, "ScaledObject", named)).hpaName; got != "mine" {
+	if got := newScaledObject(clustertest.Object(t, "ScaledObject", named)).hpaName; got != "mine" {
 		t.Errorf("named: %s, want mine", got)
 	}
 }
@@ -95,7 +96,7 @@ func TestWhoScaledToZero(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			u := object(t, "ScaledObject", plainSpec)
+			u := clustertest.Object(t, "ScaledObject", plainSpec)
 			u.SetAnnotations(test.annotations)
 			if got := observation(newScaledObject(u), nil, replicas{test.spec, 0, 7}, "jobs").ZeroReason; got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
@@ -111,7 +112,7 @@ func TestPausedScaleInKeepsWhatRuns(t *testing.T) {
 		spec   int32
 		toZero bool
 	}{{"true", 3, false}, {"please", 3, false}, {"false", 3, true}, {"true", 0, true}} {
-		u := object(t, "ScaledObject", plainSpec)
+		u := clustertest.Object(t, "ScaledObject", plainSpec)
 		u.SetAnnotations(map[string]string{pausedScaleInAnnotation: test.value})
 		if got := observation(newScaledObject(u), nil, replicas{test.spec, 0, 7}, "jobs").ToZero; got != test.toZero {
 			t.Errorf("%q at %d replicas: may sleep %v", test.value, test.spec, got)
@@ -125,7 +126,7 @@ func TestScaledObjectThatCannotBeRead(t *testing.T) {
 		"a broken apiVersion": {"scaleTargetRef: {apiVersion: a/b/c, name: worker}\n", `scaleTargetRef.apiVersion "a/b/c"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			so := newScaledObject(object(t, "ScaledObject", test.spec))
+			so := newScaledObject(clustertest.Object(t, "ScaledObject", test.spec))
 			if so.problem == nil || !strings.Contains(so.problem.Error(), test.want) {
 				t.Errorf("problem %v, want one with %s", so.problem, test.want)
 			}
@@ -161,7 +162,7 @@ func TestOtherWakes(t *testing.T) {
 		{"an HPA that names more triggers than there are", []string{external("metric: load")}, 3, false},
 	} {
 		spec := "scaleTargetRef: {name: worker}\ntriggers: [" + strings.Join(test.triggers, ", ") + "]\n"
-		so := newScaledObject(object(t, "ScaledObject", spec))
+		so := newScaledObject(clustertest.Object(t, "ScaledObject", spec))
 		if so.problem != nil {
 			t.Fatal(so.problem)
 		}

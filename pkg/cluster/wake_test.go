@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 )
 
 // upRules are all combinations of up to three policies with a selectPolicy, and what is
@@ -133,7 +134,7 @@ behavior:
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if got := sleepless(parse[autoscalingv2.HPAScalingRules](t, test.up)); got != test.want {
+			if got := sleepless(clustertest.Parse[autoscalingv2.HPAScalingRules](t, test.up)); got != test.want {
 				t.Errorf("got\n%s\nwant\n%s", got, test.want)
 			}
 		})

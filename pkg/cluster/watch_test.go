@@ -9,6 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 )
 
 // What informers keep are our structs, however large the objects are; and a second
@@ -20,13 +23,13 @@ func TestTransformStrips(t *testing.T) {
 	large.Annotations = map[string]string{"a": strings.Repeat("x", 1<<20)}
 	large.Spec.Template.Spec.Containers = []corev1.Container{{Name: "worker"}}
 	objects := []runtime.Object{
-		object(t, "ScaledObject", plainSpec), object(t, "ScaledJob", "{}"), large, kedaHPA(t, hpaSpec(""), "{}"),
+		clustertest.Object(t, "ScaledObject", plainSpec), clustertest.Object(t, "ScaledJob", "{}"), large, kedaHPA(t, hpaSpec(""), "{}"),
 	}
 	synctest.Test(t, func(t *testing.T) {
 		_, o := inCluster(t, objects...)
 		deployments := o.workloads[schema.GroupKind{Group: "apps", Kind: "Deployment"}]
-		for _, w := range []*watch{o.scaledObjects, o.scaledJobs, o.hpas, deployments} {
-			for _, kept := range w.informer.GetStore().List() {
+		for _, w := range []*informer.Cache{o.scaledObjects, o.scaledJobs, o.hpas, deployments} {
+			for _, kept := range w.List() {
 				switch kept := kept.(type) {
 				case *scaledObject, *scaledJob, *hpa:
 				case *workload:
@@ -34,15 +37,15 @@ func TestTransformStrips(t *testing.T) {
 						t.Errorf("kept metadata: %+v", kept.ObjectMeta)
 					}
 				default:
-					t.Errorf("of a %s, %T is kept", w.kind, kept)
+					t.Errorf("of a %s, %T is kept", w.Kind, kept)
 				}
 			}
-			if n := len(w.informer.GetStore().List()); n != 1 {
-				t.Errorf("%d %ss are kept, want 1", n, w.kind)
+			if n := len(w.List()); n != 1 {
+				t.Errorf("%d %ss are kept, want 1", n, w.Kind)
 			}
 		}
 	})
-	convert := converter(newDeployment)
+	convert := informer.Converter(newDeployment)
 	if once := convert(large); convert(once) != once {
 		t.Error("a second pass changes what is converted")
 	}

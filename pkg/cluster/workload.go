@@ -1,15 +1,16 @@
 package cluster
 
 import (
-	"strconv"
-
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 )
 
 // workload is what is used of a scale target.
@@ -39,15 +40,15 @@ func revisionOf(o metav1.Object) uint64 {
 }
 
 func newDeployment(d *appsv1.Deployment) *workload {
-	return &workload{identity(d), replicas{valueOr(d.Spec.Replicas, 1), d.Status.Replicas, revisionOf(d)}, selectorText(d.Spec.Selector)}
+	return &workload{informer.Identity(d), replicas{valueOr(d.Spec.Replicas, 1), d.Status.Replicas, revisionOf(d)}, selectorText(d.Spec.Selector)}
 }
 
 func newStatefulSet(s *appsv1.StatefulSet) *workload {
-	return &workload{identity(s), replicas{valueOr(s.Spec.Replicas, 1), s.Status.Replicas, revisionOf(s)}, selectorText(s.Spec.Selector)}
+	return &workload{informer.Identity(s), replicas{valueOr(s.Spec.Replicas, 1), s.Status.Replicas, revisionOf(s)}, selectorText(s.Spec.Selector)}
 }
 
 func newReplicaSet(r *appsv1.ReplicaSet) *workload {
-	return &workload{identity(r), replicas{valueOr(r.Spec.Replicas, 1), r.Status.Replicas, revisionOf(r)}, selectorText(r.Spec.Selector)}
+	return &workload{informer.Identity(r), replicas{valueOr(r.Spec.Replicas, 1), r.Status.Replicas, revisionOf(r)}, selectorText(r.Spec.Selector)}
 }
 
 // selectorText is a selector as the scale subresource writes it. One that finds nothing,
@@ -68,17 +69,17 @@ func (o *Observer) selectorOf(ctx context.Context, namespace string, t target) (
 		return "", false, nil
 	}
 	o.want(w)
-	found, err := await(ctx, o.patience, &o.changed, func() (*workload, error) {
-		if found, ok := find[workload](w, namespace, t.name); ok {
+	found, err := informer.Await(ctx, o.patience, &o.changed, func() (*workload, error) {
+		if found, ok := informer.Get[workload](w, namespace, t.name); ok {
 			return found, nil
 		}
-		return nil, w.unobserved(namespace, t.name)
+		return nil, w.NotFound(namespace, t.name)
 	})
 	if err != nil {
 		return "", true, err
 	}
 	if found.selector == "" {
-		return "", true, fmt.Errorf("%s %s/%s has no spec.selector: set podSelector", w.kind, namespace, t.name)
+		return "", true, fmt.Errorf("%s %s/%s has no spec.selector: set podSelector", w.Kind, namespace, t.name)
 	}
 	return found.selector, true, nil
 }

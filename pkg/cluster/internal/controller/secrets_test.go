@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"errors"
@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	k8stesting "k8s.io/client-go/testing"
 
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -31,29 +33,23 @@ func secret(name, key, value string) *corev1.Secret {
 }
 
 // failSecrets has every GET of a Secret fail until the returned function is called.
-func failSecrets(f fakes, err error) (mend func()) {
+func failSecrets(f clustertest.Server, err error) (restore func()) {
 	failing := make(chan struct{})
-	f.kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
+	f.Kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
 		return !isClosed(failing), nil, err
 	})
 	return func() { close(failing) }
 }
 
-func setSecret(t *testing.T, f fakes, s *corev1.Secret) {
+func setSecret(t *testing.T, f clustertest.Server, s *corev1.Secret) {
 	t.Helper()
-	_, err := f.kube.CoreV1().Secrets("shop").Update(t.Context(), s, metav1.UpdateOptions{})
+	_, err := f.Kube.CoreV1().Secrets("shop").Update(t.Context(), s, metav1.UpdateOptions{})
 	if apierrors.IsNotFound(err) {
-		_, err = f.kube.CoreV1().Secrets("shop").Create(t.Context(), s, metav1.CreateOptions{})
+		_, err = f.Kube.CoreV1().Secrets("shop").Create(t.Context(), s, metav1.CreateOptions{})
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-// later lets time pass in the bubble.
-func later(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait()
 }
 
 func passwordOf(parser *parserFake) string {
@@ -68,12 +64,12 @@ func TestSecretIsPartOfTheTrigger(t *testing.T) {
 		if got := passwordOf(parser); got != "hunter2" || first.Policy.Invalid != nil {
 			t.Errorf("password %q, %v", got, first.Policy.Invalid)
 		}
-		later(10 * time.Minute)
+		clustertest.Advance(10 * time.Minute)
 		if m := get(t, p, "jobs"); m.Policy != first.Policy || m.Replaced != first.Replaced || isClosed(m.Replaced) || parser.calls != 1 {
 			t.Errorf("nothing has changed, and the policy has: parsed %d times", parser.calls)
 		}
 		gets := 0
-		for _, action := range f.kube.Actions() {
+		for _, action := range f.Kube.Actions() {
 			if action.GetResource().Resource != "secrets" {
 				continue
 			}
@@ -87,7 +83,7 @@ func TestSecretIsPartOfTheTrigger(t *testing.T) {
 		}
 
 		setSecret(t, f, secret("redis-auth", "password", "another"))
-		later(71 * time.Second)
+		clustertest.Advance(71 * time.Second)
 		if m := get(t, p, "jobs"); passwordOf(parser) != "another" || m.Policy == first.Policy || !isClosed(first.Replaced) {
 			t.Errorf("the password is %q a minute after it changed", passwordOf(parser))
 		}
@@ -121,13 +117,13 @@ triggers:
 		if got := strings.Join(passwords, ","); got != "one,one,two," {
 			t.Errorf("passwords %s", got)
 		}
-		if n := len(f.kube.Actions()); n != 2 {
-			t.Errorf("%d requests, want 2: %v", n, f.kube.Actions())
+		if n := len(f.Kube.Actions()); n != 2 {
+			t.Errorf("%d requests, want 2: %v", n, f.Kube.Actions())
 		}
 	})
 }
 
-func TestSecretThatIsNotToBeHad(t *testing.T) {
+func TestMissingOrForbiddenSecretInvalidatesThePolicy(t *testing.T) {
 	tests := []struct {
 		name, secret string
 		err          error
@@ -144,12 +140,12 @@ func TestSecretThatIsNotToBeHad(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			spec := strings.Replace(withSecret, "name: redis-auth", "name: "+test.secret, 1)
 			synctest.Test(t, func(t *testing.T) {
-				f := newFakes(aMetric(t, "jobs", spec), aMetric(t, "other", plainMetric), secret("redis-auth", "password", "hunter2"))
-				mend := func() {}
+				f := clustertest.NewServer(aMetric(t, "jobs", spec), aMetric(t, "other", plainMetric), secret("redis-auth", "password", "hunter2"))
+				restore := func() {}
 				if test.err != nil {
-					mend = failSecrets(f, test.err)
+					restore = failSecrets(f, test.err)
 				}
-				p, _ := startPolicies(t, f, PoliciesOptions{})
+				p, _ := startPolicies(t, f, Options{})
 				first := get(t, p, "jobs")
 				if err := first.Policy.Invalid; !errors.Is(err, scaling.ErrBadPolicy) || !strings.HasPrefix(err.Error(), test.want) {
 					t.Errorf("got  %v\nwant %s", err, test.want)
@@ -157,8 +153,8 @@ func TestSecretThatIsNotToBeHad(t *testing.T) {
 				if m := get(t, p, "other"); m.Policy.Invalid != nil {
 					t.Errorf("another metric: %v", m.Policy.Invalid)
 				}
-				mend()
-				later(time.Minute)
+				restore()
+				clustertest.Advance(time.Minute)
 				if m := get(t, p, "jobs"); (test.err != nil) != (m.Policy.Invalid == nil) || (test.err != nil) != isClosed(first.Replaced) {
 					t.Errorf("a minute later: %v", m.Policy.Invalid)
 				}
@@ -187,36 +183,36 @@ func TestSecretThatComesLate(t *testing.T) {
 			t.Fatal("valid without its Secret")
 		}
 		setSecret(t, f, secret("redis-auth", "password", "hunter2"))
-		later(time.Second)
+		clustertest.Advance(time.Second)
 		if m := get(t, p, "jobs"); m.Policy.Invalid != nil {
 			t.Errorf("a second later: %v", m.Policy.Invalid)
 		}
 	})
 }
 
-func TestSecretThatIsAway(t *testing.T) {
+func TestCachedSecretSurvivesAnOutage(t *testing.T) {
 	away := apierrors.NewInternalError(errors.New("etcd is away"))
 	synctest.Test(t, func(t *testing.T) { // from the start: nothing is known
-		f := newFakes(aMetric(t, "jobs", withSecret), aMetric(t, "other", plainMetric), secret("redis-auth", "password", "hunter2"))
-		mend := failSecrets(f, away)
-		p, _ := startPolicies(t, f, PoliciesOptions{})
+		f := clustertest.NewServer(aMetric(t, "jobs", withSecret), aMetric(t, "other", plainMetric), secret("redis-auth", "password", "hunter2"))
+		restore := failSecrets(f, away)
+		p, _ := startPolicies(t, f, Options{})
 		started := time.Now()
 		_, err := p.Metric(t.Context(), "shop", "jobs")
-		wantUnobserved(t, err, "StabilizedMetric shop/jobs", "get Secret shop/redis-auth", "etcd is away")
-		if took := time.Since(started); took != defaultPatience {
+		clustertest.WantUnobserved(t, err, "StabilizedMetric shop/jobs", "get Secret shop/redis-auth", "etcd is away")
+		if took := time.Since(started); took != informer.DefaultTimeout {
 			t.Errorf("waited %s", took)
 		}
 		get(t, p, "other")
-		mend()
-		later(time.Minute)
+		restore()
+		clustertest.Advance(time.Minute)
 		get(t, p, "jobs")
 	})
 	synctest.Test(t, func(t *testing.T) { // later: what was known stays
 		f, p, parser := policiesOf(t, aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "hunter2"))
 		first := get(t, p, "jobs")
-		mend := failSecrets(f, away)
+		restore := failSecrets(f, away)
 		setSecret(t, f, secret("redis-auth", "password", "another"))
-		later(10 * time.Minute)
+		clustertest.Advance(10 * time.Minute)
 		if m := get(t, p, "jobs"); m.Policy != first.Policy || m.Policy.Invalid != nil || isClosed(first.Replaced) {
 			t.Errorf("ten minutes without the Secret: %v", m.Policy.Invalid)
 		}
@@ -233,8 +229,8 @@ func TestSecretThatIsAway(t *testing.T) {
 			t.Errorf("a change to a Secret that was never seen: generation %d, want the policy of 2", m.Generation)
 		}
 		setSecret(t, f, secret("unseen", "password", "seen"))
-		mend()
-		later(2 * time.Minute)
+		restore()
+		clustertest.Advance(2 * time.Minute)
 		if m := get(t, p, "jobs"); m.Generation != 3 || passwordOf(parser) != "seen" {
 			t.Errorf("when it can be had: generation %d, password %q", m.Generation, passwordOf(parser))
 		}
@@ -247,7 +243,7 @@ func TestSecretThatIsAway(t *testing.T) {
 		anew.SetUID("another")
 		update(t, f, anew)
 		_, err := p.Metric(t.Context(), "shop", "jobs")
-		wantUnobserved(t, err, "get Secret shop/unseen")
+		clustertest.WantUnobserved(t, err, "get Secret shop/unseen")
 		if !isClosed(first.Replaced) || len(p.Metrics()) != 0 {
 			t.Errorf("the policy of before is still followed: %v", p.Metrics())
 		}
@@ -259,15 +255,15 @@ func TestSecretThatIsDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, p, _ := policiesOf(t, aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "hunter2"))
 		first := get(t, p, "jobs")
-		if err := f.kube.CoreV1().Secrets("shop").Delete(t.Context(), "redis-auth", metav1.DeleteOptions{}); err != nil {
+		if err := f.Kube.CoreV1().Secrets("shop").Delete(t.Context(), "redis-auth", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		later(71 * time.Second)
+		clustertest.Advance(71 * time.Second)
 		if m := get(t, p, "jobs"); m.Policy.Invalid == nil || !isClosed(first.Replaced) {
 			t.Errorf("got %v", m.Policy.Invalid)
 		}
-		later(10 * time.Minute)
-		if got := len(f.kube.Actions()); got > 35 {
+		clustertest.Advance(10 * time.Minute)
+		if got := len(f.Kube.Actions()); got > 35 {
 			t.Errorf("%d requests in 10 minutes for a Secret that is not there", got)
 		}
 	})

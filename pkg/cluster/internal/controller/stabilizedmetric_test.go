@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"encoding/json"
@@ -35,9 +35,9 @@ func FuzzStabilizedMetric(f *testing.F) {
 			return
 		}
 		found := secrets{entries: map[string]map[string][]byte{"redis-auth": {"address": secret}}, missing: map[string]string{"gone": "there is no Secret gone"}}
-		read := func() (*stabilizedMetric, recipe) {
+		read := func() (*stabilizedMetric, inputs) {
 			m := newStabilizedMetric(&unstructured.Unstructured{Object: object})
-			return m, recipeOf(m, found)
+			return m, inputsOf(m, found)
 		}
 		m, r := read()
 		policy := r.policy(&parserFake{}, "jobs")
@@ -56,7 +56,7 @@ func FuzzStabilizedMetric(f *testing.F) {
 
 // Recipes that differ in anything differ in their digest, whatever is in the texts.
 func TestDigest(t *testing.T) {
-	recipes := map[string]recipe{
+	recipes := map[string]inputs{
 		"empty":              {},
 		"a key":              {own: map[string]string{"a": "b"}},
 		"a key in a trigger": {triggers: []map[string]string{{"a": "b"}}},
@@ -88,7 +88,7 @@ func TestFormerNameOfMetricType(t *testing.T) {
 		"by its name":  {"{type: cpu, metadata: {metricType: AverageValue, value: 100m}}", ""},
 		"without both": {"{type: cpu, metadata: {value: '80'}}", ""},
 	} {
-		r := recipeOf(newStabilizedMetric(aMetric(t, "load", "triggers: ["+test.triggers+"]")), secrets{})
+		r := inputsOf(newStabilizedMetric(aMetric(t, "load", "triggers: ["+test.triggers+"]")), secrets{})
 		if got := strings.Join(r.problems, "; "); got != test.want {
 			t.Errorf("%s: %q, want %q", name, got, test.want)
 		}

@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"crypto/sha256"
@@ -13,10 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/dashpot-project/dashpot/pkg/apis/v1alpha1"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
-// stabilizedMetric is what is used of a StabilizedMetric: all but its status.
+// stabilizedMetric is a cached StabilizedMetric without its status.
 type stabilizedMetric struct {
 	// ObjectMeta is the identity with generation and labels.
 	metav1.ObjectMeta
@@ -31,7 +32,7 @@ type stabilizedMetric struct {
 // JSON, which says so where a number is too large; the unstructured converter lets it
 // wrap around.
 func newStabilizedMetric(u *unstructured.Unstructured) *stabilizedMetric {
-	m := &stabilizedMetric{ObjectMeta: identity(u)}
+	m := &stabilizedMetric{ObjectMeta: informer.Identity(u)}
 	m.Generation, m.Labels = u.GetGeneration(), u.GetLabels()
 	spec, ok := u.Object["spec"]
 	if !ok {
@@ -66,24 +67,23 @@ func (m *stabilizedMetric) secretNames() []string {
 	return names
 }
 
-// recipe is all that a policy is made of.
-type recipe struct {
+// inputs are everything that a policy is built from.
+type inputs struct {
 	own map[string]string
-	// triggers and secrets are of each trigger its metadata and what its Secret adds.
+	// triggers and secrets have one element per trigger.
 	triggers, secrets []map[string]string
-	// problems is what the parser cannot see: it gets texts only.
+	// problems are errors that the parser cannot detect.
 	problems []string
-	// unreadable: the problem is the object itself, and all else that is wrong would
-	// follow from it.
+	// unreadable means that the spec could not be decoded, so the parser's errors are noise.
 	unreadable bool
 }
 
-// recipeOf is the recipe of an object with the Secrets it names.
-func recipeOf(m *stabilizedMetric, found secrets) recipe {
+// inputsOf combines an object with its Secrets.
+func inputsOf(m *stabilizedMetric, found secrets) inputs {
 	if m.problem != nil {
-		return recipe{unreadable: true, problems: []string{oneLine(m.problem)}}
+		return inputs{unreadable: true, problems: []string{oneLine(m.problem)}}
 	}
-	r := recipe{own: m.spec.Own()}
+	r := inputs{own: m.spec.Own()}
 	for i, t := range m.spec.Triggers {
 		var entries map[string]string
 		if t.SecretRef != nil {
@@ -92,7 +92,7 @@ func recipeOf(m *stabilizedMetric, found secrets) recipe {
 				r.problems = append(r.problems, fmt.Sprintf("triggers[%d].secretRef.name: %s", i, reason))
 			}
 		}
-		if _, given := t.Metadata["type"]; given && isOfPods(t.Type) { // which t.Values leaves no trace of
+		if _, given := t.Metadata["type"]; given && (t.Type == "cpu" || t.Type == "memory") { // t.Values overwrites this key
 			r.problems = append(r.problems, fmt.Sprintf("triggers[%d].metadata.type: no longer a key, in KEDA either; set metricType", i))
 		}
 		r.triggers, r.secrets = append(r.triggers, t.Values()), append(r.secrets, entries)
@@ -108,13 +108,13 @@ func texts(entries map[string][]byte) map[string]string {
 	return read
 }
 
-// digest tells recipes apart without keeping what is secret in them.
-func (r recipe) digest() [sha256.Size]byte {
+// digest detects changes without keeping credentials.
+func (r inputs) digest() [sha256.Size]byte {
 	return sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", r.own, r.triggers, r.secrets, r.problems))
 }
 
-// policy parses the recipe. It always returns a policy; what is wrong is in its Invalid.
-func (r recipe) policy(parser PolicyParser, name string) *scaling.Policy {
+// policy parses the inputs. Errors are in the policy's Invalid.
+func (r inputs) policy(parser Parser, name string) *scaling.Policy {
 	policy := parser.ParseMetric(name, r.own, r.triggers, r.secrets)
 	if len(r.problems) == 0 {
 		return policy
@@ -128,3 +128,5 @@ func (r recipe) policy(parser PolicyParser, name string) *scaling.Policy {
 	refused.Invalid = fmt.Errorf("%w: %s", scaling.ErrBadPolicy, strings.Join(problems, "; "))
 	return &refused
 }
+
+func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }

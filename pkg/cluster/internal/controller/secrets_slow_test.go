@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"context"
@@ -10,6 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	k8stesting "k8s.io/client-go/testing"
+
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 )
 
 // Another Secret with the same password changes the object and not the policy: who is told
@@ -36,15 +38,15 @@ func TestSlowSecretsOfOthers(t *testing.T) {
 		for i := range 100 {
 			objects = append(objects, aMetric(t, fmt.Sprintf("with-secret-%d", i), withSecret))
 		}
-		f := newFakes(objects...)
-		f.kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
+		f := clustertest.NewServer(objects...)
+		f.Kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
 			time.Sleep(secretTimeout)
 			return true, nil, context.DeadlineExceeded
 		})
-		p, _ := startPolicies(t, f, PoliciesOptions{})
-		later(10 * time.Minute)
+		p, _ := startPolicies(t, f, Options{})
+		clustertest.Advance(10 * time.Minute)
 		began := time.Now()
-		if err := f.keda.Tracker().Create(metricsGVR, aMetric(t, "jobs", plainMetric), "shop"); err != nil {
+		if err := f.Dynamic.Tracker().Create(clustertest.Metrics, aMetric(t, "jobs", plainMetric), "shop"); err != nil {
 			t.Fatal(err)
 		}
 		for {
@@ -61,9 +63,9 @@ func TestSlowSecretsOfOthers(t *testing.T) {
 // The API server is slow for a single request, and quick again from then on.
 func TestOneSlowSecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newFakes(aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "x"))
+		f := clustertest.NewServer(aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "x"))
 		first := true
-		f.kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
+		f.Kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
 			if !first {
 				return false, nil, nil
 			}
@@ -72,7 +74,7 @@ func TestOneSlowSecret(t *testing.T) {
 			return true, nil, context.DeadlineExceeded
 		})
 		began := time.Now()
-		p, _ := startPolicies(t, f, PoliciesOptions{})
+		p, _ := startPolicies(t, f, Options{})
 		for {
 			if _, err := p.Metric(t.Context(), "shop", "jobs"); err == nil {
 				break

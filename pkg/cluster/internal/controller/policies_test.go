@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"errors"
@@ -17,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/dashpot-project/dashpot/pkg/apis/v1alpha1"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -69,7 +71,7 @@ cooldownPeriod: 60
 // aMetric makes a StabilizedMetric in the namespace shop.
 func aMetric(tb testing.TB, name, spec string) *unstructured.Unstructured {
 	tb.Helper()
-	u := object(tb, v1alpha1.Kind, spec)
+	u := clustertest.Object(tb, v1alpha1.Kind, spec)
 	u.SetAPIVersion(v1alpha1.GroupVersion.String())
 	u.SetName(name)
 	u.SetUID(types.UID("uid-of-" + name))
@@ -77,28 +79,28 @@ func aMetric(tb testing.TB, name, spec string) *unstructured.Unstructured {
 	return u
 }
 
-func startPolicies(t *testing.T, f fakes, options PoliciesOptions) (*Policies, *parserFake) {
+func startPolicies(t *testing.T, f clustertest.Server, options Options) (*Policies, *parserFake) {
 	t.Helper()
 	parser := &parserFake{}
-	p, err := NewPolicies(f.clients(), parser, options)
+	p, err := New(f.Kube, f.Dynamic, parser, options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	running(t, p.Run)
+	clustertest.Run(t, p.Run)
 	return p, parser
 }
 
-func policiesOf(t *testing.T, objects ...runtime.Object) (fakes, *Policies, *parserFake) {
+func policiesOf(t *testing.T, objects ...runtime.Object) (clustertest.Server, *Policies, *parserFake) {
 	t.Helper()
-	f := newFakes(objects...)
-	p, parser := startPolicies(t, f, PoliciesOptions{})
+	f := clustertest.NewServer(objects...)
+	p, parser := startPolicies(t, f, Options{})
 	return f, p, parser
 }
 
 // update replaces a StabilizedMetric and lets that settle.
-func update(t *testing.T, f fakes, u *unstructured.Unstructured) {
+func update(t *testing.T, f clustertest.Server, u *unstructured.Unstructured) {
 	t.Helper()
-	if err := f.keda.Tracker().Update(metricsGVR, u, u.GetNamespace()); err != nil {
+	if err := f.Dynamic.Tracker().Update(clustertest.Metrics, u, u.GetNamespace()); err != nil {
 		t.Fatal(err)
 	}
 	synctest.Wait()
@@ -163,7 +165,7 @@ func TestNoSuchMetric(t *testing.T) {
 	})
 }
 
-func TestMetricChangesAndGoes(t *testing.T) {
+func TestPolicyFollowsUpdatesAndDeletion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const spec = withSecret + "cooldownPeriod: 60\n"
 		f, p, parser := policiesOf(t, aMetric(t, "jobs", spec), secret("redis-auth", "password", "x"))
@@ -184,21 +186,21 @@ func TestMetricChangesAndGoes(t *testing.T) {
 			t.Errorf("after a change of the spec: %+v", second)
 		}
 
-		if err := f.keda.Tracker().Delete(metricsGVR, "shop", "jobs"); err != nil {
+		if err := f.Dynamic.Tracker().Delete(clustertest.Metrics, "shop", "jobs"); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
 		if _, err := p.Metric(t.Context(), "shop", "jobs"); !errors.Is(err, scaling.ErrNoSuchMetric) || !isClosed(second.Replaced) {
 			t.Errorf("deleted: %v, replaced %t", err, isClosed(second.Replaced))
 		}
-		if len(p.known)+len(p.Metrics())+len(p.secrets) != 0 {
-			t.Errorf("deleted, but known: %v, and %d with Secrets", p.known, len(p.secrets))
+		if len(p.entries)+len(p.Metrics())+len(p.secrets) != 0 {
+			t.Errorf("deleted, but known: %v, and %d with Secrets", p.entries, len(p.secrets))
 		}
 	})
 }
 
 // Of one name before and after is not one object.
-func TestMetricIsMadeAnew(t *testing.T) {
+func TestRecreatedMetricGetsANewPolicy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, p, _ := policiesOf(t, aMetric(t, "jobs", plainMetric))
 		first := get(t, p, "jobs")
@@ -217,15 +219,15 @@ func TestStatusIsNoChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, p, parser := policiesOf(t, aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "x"))
 		first := get(t, p, "jobs")
-		f.kube.ClearActions()
+		f.Kube.ClearActions()
 		with := aMetric(t, "jobs", withSecret)
 		with.Object["status"] = map[string]any{"lastDecision": map[string]any{"replicas": int64(3)}}
 		with.SetAnnotations(map[string]string{"a": "b"})
 		update(t, f, with)
-		if m := get(t, p, "jobs"); m.Policy != first.Policy || parser.calls != 1 || len(f.kube.Actions()) != 0 {
-			t.Errorf("parsed %d times, want once; requests for Secrets: %v", parser.calls, f.kube.Actions())
+		if m := get(t, p, "jobs"); m.Policy != first.Policy || parser.calls != 1 || len(f.Kube.Actions()) != 0 {
+			t.Errorf("parsed %d times, want once; requests for Secrets: %v", parser.calls, f.Kube.Actions())
 		}
-		if kept, _ := find[stabilizedMetric](p.objects, "shop", "jobs"); kept.ManagedFields != nil || kept.Annotations != nil {
+		if kept, _ := informer.Get[stabilizedMetric](p.objects, "shop", "jobs"); kept.ManagedFields != nil || kept.Annotations != nil {
 			t.Errorf("kept: %+v", kept.ObjectMeta)
 		}
 	})
@@ -236,9 +238,9 @@ func TestMetricsAreSorted(t *testing.T) {
 	other.SetNamespace("mail")
 	waiting := aMetric(t, "waiting", withSecret)
 	synctest.Test(t, func(t *testing.T) {
-		f := newFakes(aMetric(t, "b", plainMetric), aMetric(t, "a", "triggers: none"), aMetric(t, "c", plainMetric), other, waiting)
+		f := clustertest.NewServer(aMetric(t, "b", plainMetric), aMetric(t, "a", "triggers: none"), aMetric(t, "c", plainMetric), other, waiting)
 		failSecrets(f, apierrors.NewInternalError(errors.New("etcd is away")))
-		p, _ := startPolicies(t, f, PoliciesOptions{})
+		p, _ := startPolicies(t, f, Options{})
 		var names []string
 		for _, m := range p.Metrics() {
 			names = append(names, m.Ref.Namespace+"/"+m.Ref.Name)

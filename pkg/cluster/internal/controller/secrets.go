@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"context"
@@ -17,28 +17,25 @@ import (
 // secretTimeout ends one attempt to get a Secret.
 const secretTimeout = 5 * time.Second
 
-// secrets are those that one object names.
+// secrets are the Secrets that one object references.
 type secrets struct {
 	// entries are their contents, by name.
 	entries map[string]map[string][]byte
-	// missing says of a name why there is nothing to be had by it, for as long as
-	// nobody mends it.
+	// missing has, by name, the errors that a user must fix.
 	missing map[string]string
-	// failed are attempts that may succeed another time. Where there are entries all
-	// the same, they are those of the last time.
+	// failed has the transient errors. entries then keeps the last known contents.
 	failed error
 }
 
-// complete reports whether of every Secret it is known what is in it, or that it is not
-// to be had.
+// complete reports whether every Secret is either known or definitely missing.
 func (s secrets) complete(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool {
 		return s.entries[name] == nil && s.missing[name] == ""
 	})
 }
 
-// getSecrets gets Secrets of one namespace, each by its name: to list them would need the
-// permission to read all. last are the entries of the last time.
+// getSecrets reads Secrets by name, which needs no permission to list them. last has the
+// contents to use after a transient error.
 func getSecrets(ctx context.Context, client kubernetes.Interface, namespace string, names []string, last map[string]map[string][]byte) secrets {
 	found := secrets{entries: map[string]map[string][]byte{}, missing: map[string]string{}}
 	for _, name := range names {
@@ -58,7 +55,7 @@ func getSecrets(ctx context.Context, client kubernetes.Interface, namespace stri
 	return found
 }
 
-// missingSecretError says why a Secret is not to be had until somebody mends it.
+// missingSecretError is an error that a user must fix.
 type missingSecretError string
 
 func (e missingSecretError) Error() string { return string(e) }

@@ -1,11 +1,9 @@
-package cluster
+package report
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -15,7 +13,7 @@ import (
 )
 
 // A caller that did not wait for the answer is no finding about the metric.
-func TestStatusOfNobody(t *testing.T) {
+func TestCanceledRequestWritesNoStatus(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newStatusServer(t, bareMetric("jobs"))
 		s, _ := f.write(t)
@@ -42,7 +40,7 @@ func TestLongStatus(t *testing.T) {
 }
 
 // A status that somebody else wrote, in whatever form, is written over.
-func TestStatusOfSomebodyElse(t *testing.T) {
+func TestForeignStatusIsReplaced(t *testing.T) {
 	for name, status := range map[string]any{
 		"another condition": map[string]any{"conditions": []any{map[string]any{"type": "Mine", "status": "True", "reason": "X", "message": "", "lastTransitionTime": "1999-12-31T23:00:00Z"}}},
 		"an older Ready":    map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "True", "reason": "X", "message": "", "lastTransitionTime": "1999-12-31T23:00:00Z"}}},
@@ -58,12 +56,12 @@ func TestStatusOfSomebodyElse(t *testing.T) {
 				s, _ := f.write(t)
 				s.Report(called("jobs"), at(counted(3, 12)))
 				time.Sleep(3 * time.Second)
-				got, since := f.status(t, "jobs"), "00:00:01"
+				got, since := f.status(t, "jobs"), "00:00:00"
 				switch name {
 				case "an older Ready":
 					since = "23:00:00"
 				case "a later clock": // one second later by the clock here
-					since = "00:00:02"
+					since = "00:00:01"
 				}
 				if strings.Contains(got, "Mine") || !strings.Contains(got, "Ready=True/PolicyValid since "+since) {
 					t.Errorf("status\n%s", got)
@@ -86,27 +84,5 @@ func TestStatusHasEachConditionOnce(t *testing.T) {
 	}
 	if !seen["ScaledToZero"] {
 		t.Error("ScaledToZero is missing")
-	}
-}
-
-func TestStatusesForget(t *testing.T) {
-	now := time.Now()
-	r := rounds{log: slog.New(slog.NewTextHandler(&bytes.Buffer{}, nil)), pages: map[scaling.Ref]*page{}}
-	r.take(map[scaling.Ref]report{called("jobs").Ref: {called("jobs"), counted(3, 12)}}, now)
-	r.take(nil, now.Add(forgetAfter-1))
-	if len(r.pages) != 1 {
-		t.Error("forgotten too soon")
-	}
-	r.take(nil, now.Add(forgetAfter))
-	if len(r.pages) != 0 {
-		t.Error("a metric that nobody reports is remembered")
-	}
-	many := map[scaling.Ref]report{}
-	for i := range maxStatuses + 1 {
-		m := called(fmt.Sprint("m", i))
-		many[m.Ref] = report{m, scaling.Decision{Decider: -1}}
-	}
-	if r.take(many, now); len(r.pages) != maxStatuses {
-		t.Errorf("%d metrics are remembered, want %d", len(r.pages), maxStatuses)
 	}
 }

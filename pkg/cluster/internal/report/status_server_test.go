@@ -1,4 +1,4 @@
-package cluster
+package report
 
 import (
 	"bytes"
@@ -26,6 +26,7 @@ import (
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/apis/v1alpha1"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -40,7 +41,7 @@ type statusServer struct {
 
 func newStatusServer(t *testing.T, objects ...runtime.Object) *statusServer {
 	t.Helper()
-	kinds := map[schema.GroupVersionResource]string{metricsGVR: v1alpha1.Kind + "List"}
+	kinds := map[schema.GroupVersionResource]string{clustertest.Metrics: v1alpha1.Kind + "List"}
 	f := &statusServer{dynamic: dynamicfake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), kinds, objects...)}
 	f.dynamic.PrependReactor("patch", v1alpha1.Resource, func(action k8stesting.Action) (bool, runtime.Object, error) {
 		object, err := f.patch(action)
@@ -56,7 +57,7 @@ func (f *statusServer) patch(action k8stesting.Action) (runtime.Object, error) {
 		return nil, fmt.Errorf("unexpected %+v", action)
 	}
 	tracker := f.dynamic.Tracker()
-	object, err := tracker.Get(metricsGVR, action.GetNamespace(), patch.GetName())
+	object, err := tracker.Get(clustertest.Metrics, action.GetNamespace(), patch.GetName())
 	if err != nil {
 		f.refusals.Add(1)
 		return nil, err
@@ -71,12 +72,12 @@ func (f *statusServer) patch(action k8stesting.Action) (runtime.Object, error) {
 	stored := before.DeepCopy()
 	if err := validate(patched); err != nil {
 		f.refusals.Add(1)
-		_ = tracker.Update(metricsGVR, before, action.GetNamespace())
+		_ = tracker.Update(clustertest.Metrics, before, action.GetNamespace())
 		return nil, apierrors.NewGenericServerResponse(422, "", schema.GroupResource{}, "", err.Error(), 0, false)
 	}
 	f.writes.Add(1)
 	stored.Object["status"] = patched.Object["status"]
-	return stored, tracker.Update(metricsGVR, stored, action.GetNamespace())
+	return stored, tracker.Update(clustertest.Metrics, stored, action.GetNamespace())
 }
 
 var (
@@ -86,7 +87,7 @@ var (
 
 // validate has the rules of metav1.Condition, and of what is required of a decision.
 func validate(object *unstructured.Unstructured) error {
-	seen, status := map[string]bool{}, presentStatus(object)
+	seen, status := map[string]bool{}, storedStatus(object)
 	if status.LastDecision == nil || status.LastDecision.Time.IsZero() {
 		return errors.New("lastDecision.time: Required value")
 	}
@@ -100,8 +101,7 @@ func validate(object *unstructured.Unstructured) error {
 	return nil
 }
 
-// write runs Statuses until the test ends. It returns half way between two rounds, so
-// that what is reported after whole seconds is written half a second later.
+// write runs Statuses until the test ends.
 func (f *statusServer) write(t *testing.T) (s *Statuses, log *bytes.Buffer) {
 	t.Helper()
 	log = &bytes.Buffer{}
@@ -116,12 +116,11 @@ func (f *statusServer) write(t *testing.T) (s *Statuses, log *bytes.Buffer) {
 		}
 	})
 	synctest.Wait()
-	time.Sleep(statusRound / 2)
 	return s, log
 }
 
 func (f *statusServer) resource() dynamic.ResourceInterface {
-	return f.dynamic.Resource(metricsGVR).Namespace("shop")
+	return f.dynamic.Resource(clustertest.Metrics).Namespace("shop")
 }
 
 func (f *statusServer) get(t *testing.T, name string) *unstructured.Unstructured {
@@ -159,7 +158,7 @@ func (f *statusServer) remove(t *testing.T, name string) {
 func (f *statusServer) status(t *testing.T, name string) string {
 	t.Helper()
 	object := f.get(t, name)
-	status := presentStatus(object)
+	status := storedStatus(object)
 	last := status.LastDecision
 	if last == nil {
 		return "none"

@@ -1,4 +1,4 @@
-package cluster
+package report
 
 import (
 	"bytes"
@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	k8stesting "k8s.io/client-go/testing"
 
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -33,21 +34,21 @@ func decision(held, err error) scaling.Decision {
 	return scaling.Decision{Key: scaling.Key{Ref: worker, Target: "apps/Deployment/worker", Record: "jobs"}, Replicas: 4, Held: held, Err: err}
 }
 
-// tell reports a decision.
-func tell(e *Events, d scaling.Decision) { e.Report(&d) }
+// reportTo reports a decision.
+func reportTo(e *Events, d scaling.Decision) { e.Report(&d) }
 
 // reporters runs the Events of n replicas against one API server. It is to be
 // called in a bubble, and ends with it.
-func reporters(t *testing.T, n int) (f fakes, log *bytes.Buffer, events []*Events) {
+func reporters(t *testing.T, n int) (f clustertest.Server, log *bytes.Buffer, events []*Events) {
 	t.Helper()
-	f, log = newFakes(), &bytes.Buffer{}
+	f, log = clustertest.NewServer(), &bytes.Buffer{}
 	ctx, cancel := context.WithCancel(t.Context())
 	about := func(r scaling.Ref) corev1.ObjectReference {
 		return corev1.ObjectReference{APIVersion: "keda.sh/v1alpha1", Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, UID: "uid-of-worker"}
 	}
 	done := make(chan error, n)
 	for range n {
-		e := NewEvents(f.kube, "dashpot", about, slog.New(slog.NewTextHandler(log, nil)))
+		e := NewEvents(f.Kube, "dashpot", about, slog.New(slog.NewTextHandler(log, nil)))
 		events = append(events, e)
 		go func() { done <- e.Run(ctx) }()
 	}
@@ -62,11 +63,11 @@ func reporters(t *testing.T, n int) (f fakes, log *bytes.Buffer, events []*Event
 	return f, log, events
 }
 
-// told lists the Events on the server, as type reason count: message.
-func told(t *testing.T, f fakes) []string {
+// recorded lists the Events on the server, as type reason count: message.
+func recorded(t *testing.T, f clustertest.Server) []string {
 	t.Helper()
 	synctest.Wait()
-	list, err := f.kube.CoreV1().Events("shop").List(t.Context(), metav1.ListOptions{})
+	list, err := f.Kube.CoreV1().Events("shop").List(t.Context(), metav1.ListOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,17 +79,17 @@ func told(t *testing.T, f fakes) []string {
 	return lines
 }
 
-func wantTold(t *testing.T, f fakes, want ...string) {
+func wantEvents(t *testing.T, f clustertest.Server, want ...string) {
 	t.Helper()
-	if got := told(t, f); !slices.Equal(got, want) {
+	if got := recorded(t, f); !slices.Equal(got, want) {
 		t.Errorf("told\n  %s\nwant\n  %s", strings.Join(got, "\n  "), strings.Join(want, "\n  "))
 	}
 }
 
-const (
-	saidInvalid = "metric jobs: invalid policy: listLength is \"x\", want a number above 0"
-	saidHeld    = "Warning Held x1: metric jobs: held at 4 replicas: trigger not read: list jobs: i/o timeout"
-	saidResumed = "Normal Resumed x1: metric jobs: the policy is followed again"
+var (
+	invalidMessage = "metric jobs: " + errBadList.Error()
+	heldEvent      = "Warning Held x1: metric jobs: held at 4 replicas: " + errTimeout.Error()
+	resumedEvent   = "Normal Resumed x1: metric jobs: the policy is followed again"
 )
 
 // A story of one metric, told one decision every minute, by one replica.
@@ -102,17 +103,17 @@ func TestEventsAreTransitions(t *testing.T) {
 		}{
 			{"well from the start", decision(nil, nil), nil},
 			{"no answer at zero is KEDA's to tell", decision(nil, errTimeout), nil},
-			{"bad at four replicas", decision(errBadList, nil), []string{"Warning InvalidPolicy x1: " + saidInvalid}},
-			{"still", decision(errBadList, nil), []string{"Warning InvalidPolicy x1: " + saidInvalid}},
-			{"the same at zero replicas", decision(nil, errBadList), []string{"Warning InvalidPolicy x1: " + saidInvalid}},
-			{"worse", decision(errTwoBad, nil), []string{"Warning InvalidPolicy x2: " + saidInvalid + "; invalid policy: interval is \"1h\", want 1s to 5m"}},
-			{"mended, but not read", decision(nil, errTimeout), []string{"Warning InvalidPolicy x2: " + saidInvalid + "; invalid policy: interval is \"1h\", want 1s to 5m"}},
-			{"well", decision(nil, nil), []string{saidResumed, "Warning InvalidPolicy x2: " + saidInvalid + "; invalid policy: interval is \"1h\", want 1s to 5m"}},
+			{"bad at four replicas", decision(errBadList, nil), []string{"Warning InvalidPolicy x1: " + invalidMessage}},
+			{"still", decision(errBadList, nil), []string{"Warning InvalidPolicy x1: " + invalidMessage}},
+			{"the same at zero replicas", decision(nil, errBadList), []string{"Warning InvalidPolicy x1: " + invalidMessage}},
+			{"worse", decision(errTwoBad, nil), []string{"Warning InvalidPolicy x2: " + invalidMessage + "; invalid policy: interval is \"1h\", want 1s to 5m"}},
+			{"mended, but not read", decision(nil, errTimeout), []string{"Warning InvalidPolicy x2: " + invalidMessage + "; invalid policy: interval is \"1h\", want 1s to 5m"}},
+			{"well", decision(nil, nil), []string{resumedEvent, "Warning InvalidPolicy x2: " + invalidMessage + "; invalid policy: interval is \"1h\", want 1s to 5m"}},
 		}
 		for _, step := range steps {
-			tell(events[0], step.d)
+			reportTo(events[0], step.d)
 			t.Log(step.name)
-			wantTold(t, f, step.want...)
+			wantEvents(t, f, step.want...)
 			time.Sleep(time.Minute)
 		}
 	})
@@ -121,9 +122,9 @@ func TestEventsAreTransitions(t *testing.T) {
 func TestEventNamesItsObject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _, events := reporters(t, 1)
-		tell(events[0], decision(errTimeout, nil))
-		wantTold(t, f, saidHeld)
-		list, err := f.kube.CoreV1().Events("shop").List(t.Context(), metav1.ListOptions{})
+		reportTo(events[0], decision(errTimeout, nil))
+		wantEvents(t, f, heldEvent)
+		list, err := f.Kube.CoreV1().Events("shop").List(t.Context(), metav1.ListOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -136,31 +137,31 @@ func TestEventNamesItsObject(t *testing.T) {
 }
 
 // A held metric is held for another port number with each attempt. That is no news.
-func TestHeldIsToldOnce(t *testing.T) {
+func TestRepeatedFailureIsOneEvent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _, events := reporters(t, 1)
-		tell(events[0], decision(errTimeout, nil))
+		reportTo(events[0], decision(errTimeout, nil))
 		time.Sleep(time.Minute)
-		tell(events[0], decision(fmt.Errorf("%w: list jobs: port 40001", scaling.ErrNotRead), nil))
-		wantTold(t, f, saidHeld)
+		reportTo(events[0], decision(fmt.Errorf("%w: list jobs: port 40001", scaling.ErrNotRead), nil))
+		wantEvents(t, f, heldEvent)
 	})
 }
 
 // What flaps is told every ten seconds at most, and as it is by then.
-func TestFlapping(t *testing.T) {
+func TestFlappingIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _, events := reporters(t, 1)
 		for range 30 { // Held at 0, 2, 4 … 58 s, well at 1, 3 … 59 s
-			tell(events[0], decision(errTimeout, nil))
+			reportTo(events[0], decision(errTimeout, nil))
 			time.Sleep(time.Second)
-			tell(events[0], decision(nil, nil))
+			reportTo(events[0], decision(nil, nil))
 			time.Sleep(time.Second)
 		}
 		time.Sleep(time.Minute)
-		tell(events[0], decision(nil, nil))
+		reportTo(events[0], decision(nil, nil))
 		synctest.Wait()
 		writes := 0
-		for _, action := range f.kube.Actions() {
+		for _, action := range f.Kube.Actions() {
 			if action.GetVerb() == "create" || action.GetVerb() == "update" {
 				writes++
 			}
@@ -168,37 +169,37 @@ func TestFlapping(t *testing.T) {
 		if writes > 2*7 {
 			t.Errorf("%d writes in a minute of flapping, want one in 10 s", writes)
 		}
-		if lines := told(t, f); len(lines) != 2 {
+		if lines := recorded(t, f); len(lines) != 2 {
 			t.Errorf("told %q, want that it was held and that it resumed", lines)
 		}
 	})
 }
 
-func TestTwoReplicasSayItOnce(t *testing.T) {
+func TestTwoPodsShareOneEvent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _, events := reporters(t, 2)
-		tell(events[0], decision(errTimeout, nil))
+		reportTo(events[0], decision(errTimeout, nil))
 		time.Sleep(5 * time.Second)
-		tell(events[1], decision(errTimeout, nil))
-		wantTold(t, f, saidHeld)
+		reportTo(events[1], decision(errTimeout, nil))
+		wantEvents(t, f, heldEvent)
 		time.Sleep(time.Minute)
-		tell(events[0], decision(nil, nil))
-		tell(events[1], decision(nil, nil))
-		wantTold(t, f, saidResumed, saidHeld)
+		reportTo(events[0], decision(nil, nil))
+		reportTo(events[1], decision(nil, nil))
+		wantEvents(t, f, resumedEvent, heldEvent)
 		time.Sleep(time.Minute)
-		tell(events[0], decision(errTimeout, nil))
-		wantTold(t, f, saidResumed, strings.Replace(saidHeld, "x1", "x2", 1))
+		reportTo(events[0], decision(errTimeout, nil))
+		wantEvents(t, f, resumedEvent, strings.Replace(heldEvent, "x1", "x2", 1))
 	})
 }
 
 // What one replica has not said yet is news, however soon.
-func TestTwoReplicasSayDifferentThings(t *testing.T) {
+func TestAnotherPodUpdatesTheMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _, events := reporters(t, 2)
-		tell(events[0], decision(errBadList, nil))
+		reportTo(events[0], decision(errBadList, nil))
 		time.Sleep(5 * time.Second)
-		tell(events[1], decision(errTwoBad, nil))
-		wantTold(t, f, "Warning InvalidPolicy x2: "+saidInvalid+"; invalid policy: interval is \"1h\", want 1s to 5m")
+		reportTo(events[1], decision(errTwoBad, nil))
+		wantEvents(t, f, "Warning InvalidPolicy x2: "+invalidMessage+"; invalid policy: interval is \"1h\", want 1s to 5m")
 	})
 }
 
@@ -207,27 +208,27 @@ func TestTwoMetricsOfOneObject(t *testing.T) {
 		f, _, events := reporters(t, 1)
 		mails := decision(errTimeout, nil)
 		mails.Key.Record = "mails"
-		tell(events[0], decision(errTimeout, nil))
-		tell(events[0], mails)
-		wantTold(t, f, saidHeld, strings.Replace(saidHeld, "metric jobs", "metric mails", 1))
+		reportTo(events[0], decision(errTimeout, nil))
+		reportTo(events[0], mails)
+		wantEvents(t, f, heldEvent, strings.Replace(heldEvent, "metric jobs", "metric mails", 1))
 	})
 }
 
 // An API server that is away is asked again, and logged once.
-func TestEventsOutliveTheServer(t *testing.T) {
+func TestEventIsRetriedAfterAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, log, events := reporters(t, 1)
 		var away atomic.Bool
 		away.Store(true)
-		f.kube.PrependReactor("create", "events", func(k8stesting.Action) (bool, runtime.Object, error) {
+		f.Kube.PrependReactor("create", "events", func(k8stesting.Action) (bool, runtime.Object, error) {
 			return away.Load(), nil, apierrors.NewServiceUnavailable("gone fishing")
 		})
-		tell(events[0], decision(errTimeout, nil))
+		reportTo(events[0], decision(errTimeout, nil))
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		away.Store(false)
-		time.Sleep(eventSpacing)
-		wantTold(t, f, saidHeld)
+		time.Sleep(eventInterval)
+		wantEvents(t, f, heldEvent)
 		if n := strings.Count(log.String(), "gone fishing"); n != 1 {
 			t.Errorf("logged %d times, want once:\n%s", n, log)
 		}
@@ -235,18 +236,18 @@ func TestEventsOutliveTheServer(t *testing.T) {
 }
 
 // Who may write no Events says so once, and not of each object.
-func TestManyThatCannotBeTold(t *testing.T) {
+func TestForbiddenEventsAreLoggedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, log, events := reporters(t, 1)
-		f.kube.PrependReactor("create", "events", func(k8stesting.Action) (bool, runtime.Object, error) {
+		f.Kube.PrependReactor("create", "events", func(k8stesting.Action) (bool, runtime.Object, error) {
 			return true, nil, apierrors.NewForbidden(schema.GroupResource{Resource: "events"}, "", errors.New("no right"))
 		})
 		for i := range 50 {
 			d := decision(errTimeout, nil)
 			d.Key.Name = fmt.Sprint("worker-", i)
-			tell(events[0], d)
+			reportTo(events[0], d)
 		}
-		time.Sleep(failureSpacing / 2)
+		time.Sleep(logInterval / 2)
 		synctest.Wait()
 		if n := strings.Count(log.String(), "no right"); n != 1 {
 			t.Errorf("logged %d times, want once:\n%s", n, log)
@@ -254,7 +255,7 @@ func TestManyThatCannotBeTold(t *testing.T) {
 	})
 }
 
-func TestNobodyIsLeftToTell(t *testing.T) {
+func TestDeletedNamespaceGetsNoEvent(t *testing.T) {
 	gone := apierrors.NewNotFound(schema.GroupResource{Resource: "namespaces"}, "shop")
 	terminating := apierrors.NewForbidden(schema.GroupResource{Resource: "events"}, "x", errors.New("being terminated"))
 	terminating.ErrStatus.Details.Causes = []metav1.StatusCause{{Type: corev1.NamespaceTerminatingCause}}
@@ -263,11 +264,11 @@ func TestNobodyIsLeftToTell(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f, log, events := reporters(t, 1)
 				var attempts atomic.Int32
-				f.kube.PrependReactor("create", "events", func(k8stesting.Action) (bool, runtime.Object, error) {
+				f.Kube.PrependReactor("create", "events", func(k8stesting.Action) (bool, runtime.Object, error) {
 					attempts.Add(1)
 					return true, nil, refusal
 				})
-				tell(events[0], decision(errTimeout, nil))
+				reportTo(events[0], decision(errTimeout, nil))
 				time.Sleep(time.Minute)
 				synctest.Wait()
 				if attempts.Load() != 1 || log.Len() != 0 {
@@ -280,38 +281,39 @@ func TestNobodyIsLeftToTell(t *testing.T) {
 
 // A server that fails makes thousands of metrics Held at once. Nobody waits for
 // their Events, and the API server gets 25 at once and 5 per second then.
-func TestThousandsAtOnce(t *testing.T) {
+func TestEventsAreRateLimitedAndNeverDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _, events := reporters(t, 1)
 		started := time.Now()
-		for i := range maxTroubles + 100 {
+		for i := range 5000 {
 			d := decision(errTimeout, nil)
 			d.Key.Name = fmt.Sprintf("worker-%d", i)
-			tell(events[0], d)
+			reportTo(events[0], d)
 		}
 		if took := time.Since(started); took != 0 {
 			t.Errorf("reporting took %s", took)
 		}
 		time.Sleep(10 * time.Second)
-		if n := len(told(t, f)); n < 70 || n > 76 {
+		if n := len(recorded(t, f)); n < 70 || n > 76 {
 			t.Errorf("%d Events after 10 s, want 25 + 50", n)
 		}
-		if n := len(events[0].troubles); n != maxTroubles {
-			t.Errorf("%d metrics are remembered, want %d", n, maxTroubles)
+		time.Sleep(5000 / eventRate * time.Second)
+		if n := len(recorded(t, f)); n != 5000 {
+			t.Errorf("%d Events, want one for each of 5000 metrics", n)
 		}
 	})
 }
 
-func TestTroublesAreForgotten(t *testing.T) {
+func TestEventEntriesExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, _, events := reporters(t, 1)
 		count := func() int {
 			synctest.Wait()
 			events[0].mu.Lock()
 			defer events[0].mu.Unlock()
-			return len(events[0].troubles)
+			return len(events[0].entries)
 		}
-		tell(events[0], decision(errTimeout, nil))
+		reportTo(events[0], decision(errTimeout, nil))
 		time.Sleep(2 * forgetAfter)
 		if n := count(); n != 0 {
 			t.Errorf("%d metrics are remembered that nobody asks for", n)
@@ -329,3 +331,5 @@ func TestLongMessagesAndNames(t *testing.T) {
 		t.Errorf("name %s", name)
 	}
 }
+
+var worker = scaling.Ref{Kind: scaling.KindScaledObject, Namespace: "shop", Name: "worker"}

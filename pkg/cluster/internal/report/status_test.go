@@ -1,4 +1,4 @@
-package cluster
+package report
 
 import (
 	"context"
@@ -15,12 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	k8stesting "k8s.io/client-go/testing"
 
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
 // The story of one metric, one decision every 5 s, as its status tells it. The bubble's
 // clock begins at 2000-01-01 00:00:00.
-func TestStatusTellsOfDecisions(t *testing.T) {
+func TestStatusFollowsDecisions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newStatusServer(t, bareMetric("jobs"))
 		s, _ := f.write(t)
@@ -32,36 +33,36 @@ func TestStatusTellsOfDecisions(t *testing.T) {
 		}{
 			{"the first is written at once", counted(3, 12), `
 generation 1, 00:00:00 reading 12: 3 of 1, active, value 3
-Ready=True/PolicyValid since 00:00:01
-ScalingActive=True/ValidMetricFound since 00:00:01
-AbleToScale=True/ReadyForNewScale since 00:00:01
-ScalingLimited=False/DesiredWithinRange since 00:00:01`},
+Ready=True/PolicyValid since 00:00:00
+ScalingActive=True/ValidMetricFound since 00:00:00
+AbleToScale=True/ReadyForNewScale since 00:00:00
+ScalingLimited=False/DesiredWithinRange since 00:00:00`},
 			{"another number is not", counted(4, 16), `
 generation 1, 00:00:00 reading 12: 3 of 1, active, value 3
-Ready=True/PolicyValid since 00:00:01
-ScalingActive=True/ValidMetricFound since 00:00:01
-AbleToScale=True/ReadyForNewScale since 00:00:01
-ScalingLimited=False/DesiredWithinRange since 00:00:01`},
+Ready=True/PolicyValid since 00:00:00
+ScalingActive=True/ValidMetricFound since 00:00:00
+AbleToScale=True/ReadyForNewScale since 00:00:00
+ScalingLimited=False/DesiredWithinRange since 00:00:00`},
 			{"a condition that changes its status and reason is", limited(4, 99), `
 generation 1, 00:00:10 reading 99: 4 of 1, active, value 4
-Ready=True/PolicyValid since 00:00:01
-ScalingActive=True/ValidMetricFound since 00:00:01
-AbleToScale=True/ReadyForNewScale since 00:00:01
-ScalingLimited=True/TooManyReplicas since 00:00:11`},
+Ready=True/PolicyValid since 00:00:00
+ScalingActive=True/ValidMetricFound since 00:00:00
+AbleToScale=True/ReadyForNewScale since 00:00:00
+ScalingLimited=True/TooManyReplicas since 00:00:10`},
 			{"what an error leaves unknown is gone", failed(errTimeout), `
 generation 1, 00:00:15 reading : none, value 
-Ready=True/PolicyValid since 00:00:01
-ScalingActive=False/FailedGetExternalMetric since 00:00:16`},
+Ready=True/PolicyValid since 00:00:00
+ScalingActive=False/FailedGetExternalMetric since 00:00:15`},
 			{"a policy that cannot be followed", failed(errTwoBad), `
 generation 1, 00:00:20 reading : none, value 
-Ready=False/InvalidPolicy since 00:00:21
-ScalingActive=False/FailedGetExternalMetric since 00:00:16`},
+Ready=False/InvalidPolicy since 00:00:20
+ScalingActive=False/FailedGetExternalMetric since 00:00:15`},
 			{"mended", counted(3, 12), `
 generation 1, 00:00:25 reading 12: 3 of 1, active, value 3
-Ready=True/PolicyValid since 00:00:26
-ScalingActive=True/ValidMetricFound since 00:00:26
-AbleToScale=True/ReadyForNewScale since 00:00:26
-ScalingLimited=False/DesiredWithinRange since 00:00:26`},
+Ready=True/PolicyValid since 00:00:25
+ScalingActive=True/ValidMetricFound since 00:00:25
+AbleToScale=True/ReadyForNewScale since 00:00:25
+ScalingLimited=False/DesiredWithinRange since 00:00:25`},
 		}
 		for _, step := range steps {
 			s.Report(m, at(step.d))
@@ -82,7 +83,7 @@ func TestStatusRate(t *testing.T) {
 		decide    func(second int) scaling.Decision
 		low, high int64
 	}{
-		"nothing changes":       {func(int) scaling.Decision { return counted(3, 12) }, 2, 2}, // after 1 s and 301 s
+		"nothing changes":       {func(int) scaling.Decision { return counted(3, 12) }, 2, 2}, // at 0 s and 300 s
 		"numbers change":        {func(i int) scaling.Decision { return counted(3, float64(i)) }, 19, 21},
 		"a condition flaps":     {flapping, 250, 303},
 		"many reports a second": {func(int) scaling.Decision { return flapping(time.Now().Nanosecond() / 1e8) }, 0, 303},
@@ -107,7 +108,7 @@ func TestStatusRate(t *testing.T) {
 
 // A new leader goes on with what the last one wrote: it reads it, and writes what is new
 // in it only.
-func TestStatusChangesHands(t *testing.T) {
+func TestNewLeaderKeepsTransitionTimes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newStatusServer(t, bareMetric("jobs"), bareMetric("mails"))
 		first := NewStatuses(f.dynamic, slog.New(slog.DiscardHandler))
@@ -122,7 +123,7 @@ func TestStatusChangesHands(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
-		if first.Report(called("jobs"), at(failed(errTimeout))); first.reported != nil {
+		if first.Report(called("jobs"), at(failed(errTimeout))); first.entries != nil {
 			t.Error("what is decided is kept although it leads no longer")
 		}
 
@@ -137,8 +138,8 @@ func TestStatusChangesHands(t *testing.T) {
 		for name, want := range map[string]string{
 			"jobs": "generation 1, 00:00:00 reading 12", // as it was
 			"mails": `generation 1, 00:01:02 reading : none, value 
-Ready=True/PolicyValid since 00:00:01
-ScalingActive=False/FailedGetExternalMetric since 00:01:03`,
+Ready=True/PolicyValid since 00:00:00
+ScalingActive=False/FailedGetExternalMetric since 00:01:02`,
 		} {
 			if got := f.status(t, name); !strings.HasPrefix(got, want) {
 				t.Errorf("%s:\n%s\nwant\n%s", name, got, want)
@@ -172,7 +173,7 @@ func TestStatusFollowsGeneration(t *testing.T) {
 }
 
 // An object that is gone stays gone, and one of another UID is another object.
-func TestStatusOfWhatIsGone(t *testing.T) {
+func TestStatusSkipsDeletedObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newStatusServer(t, bareMetric("jobs"), bareMetric("mails"))
 		s, log := f.write(t)
@@ -230,7 +231,7 @@ func TestStatusOfAnotherUID(t *testing.T) {
 		m.UID = "another"
 		s.Report(m, at(counted(3, 12)))
 		time.Sleep(2 * time.Second)
-		if got := f.status(t, "jobs"); !strings.Contains(got, "Ready=True/PolicyValid since 00:00:03") || f.refusals.Load() != 0 {
+		if got := f.status(t, "jobs"); !strings.Contains(got, "Ready=True/PolicyValid since 00:00:02") || f.refusals.Load() != 0 {
 			t.Errorf("refused %d times, status\n%s", f.refusals.Load(), got)
 		}
 	})
@@ -238,7 +239,7 @@ func TestStatusOfAnotherUID(t *testing.T) {
 
 // An API server that is away is asked again every 15 s per metric, and logged once a
 // minute. What is written then is what is so by then.
-func TestStatusOutlivesTheServer(t *testing.T) {
+func TestStatusIsRetriedAfterAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newStatusServer(t, bareMetric("jobs"))
 		var away atomic.Bool
@@ -272,7 +273,7 @@ func TestStatusOutlivesTheServer(t *testing.T) {
 
 // 1,000 metrics take 20 s for their first status, and one that changes does not wait
 // until all others have had theirs.
-func TestThousandStatuses(t *testing.T) {
+func TestConditionChangeOvertakesABacklog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var objects []runtime.Object
 		for i := range 1000 {
@@ -298,13 +299,46 @@ func TestThousandStatuses(t *testing.T) {
 			report(i)
 			time.Sleep(time.Second)
 		}
-		if n := f.writes.Load(); n > 1000+10*writesPerRound {
+		if n := f.writes.Load(); n > 1000+10*statusRate {
 			t.Errorf("%d writes in 10 s more, want 50 per second", n-1000)
 		}
 		s.Report(called("m500"), at(failed(errTimeout)))
 		time.Sleep(2 * time.Second)
 		if got := f.status(t, "m500"); !strings.Contains(got, "FailedGetExternalMetric") {
 			t.Errorf("after 2 s:\n%s", got)
+		}
+	})
+}
+
+func TestStatusEntriesExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newStatusServer(t, bareMetric("jobs")).write(t)
+		s.Report(called("jobs"), at(counted(3, 12)))
+		for _, want := range []int{1, 0} {
+			clustertest.Advance(forgetAfter - time.Second)
+			s.mu.Lock()
+			if len(s.entries) != want {
+				t.Errorf("%d entries, want %d", len(s.entries), want)
+			}
+			s.mu.Unlock()
+		}
+	})
+}
+
+// The objects do not exist, except for the last one, which keeps the test cheap.
+func TestStatusIsWrittenForTheLastOf20000Metrics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const count = 20_000
+		last := fmt.Sprint("m", count-1)
+		f := newStatusServer(t, bareMetric(last))
+		s, _ := f.write(t)
+		d := at(failed(errTimeout))
+		for i := range count {
+			s.Report(called(fmt.Sprint("m", i)), d)
+		}
+		clustertest.Advance((count/statusRate + 1) * time.Second)
+		if requests, writes := len(f.dynamic.Actions()), f.writes.Load(); requests != count+1 || writes != 1 {
+			t.Errorf("%d requests and %d writes, want a read of every metric and one write", requests, writes)
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package cluster
+package controller
 
 import (
 	"errors"
@@ -15,24 +15,25 @@ import (
 	k8stesting "k8s.io/client-go/testing"
 
 	"github.com/dashpot-project/dashpot/pkg/apis/v1alpha1"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
 // While one Secret hangs, what is known is served, and what is not is unknown.
 func TestMetricIsNotReadYet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newFakes(aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "x"))
+		f := clustertest.NewServer(aMetric(t, "jobs", withSecret), secret("redis-auth", "password", "x"))
 		answer := make(chan struct{})
-		f.kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
+		f.Kube.PrependReactor("get", "secrets", func(k8stesting.Action) (bool, runtime.Object, error) {
 			<-answer
 			return false, nil, nil
 		})
-		p, _ := startPolicies(t, f, PoliciesOptions{})
+		p, _ := startPolicies(t, f, Options{})
 		if err := p.Ready(); err == nil || err.Error() != "0 of 1 StabilizedMetrics have been read" {
 			t.Errorf("Ready: %v", err)
 		}
 		_, err := p.Metric(t.Context(), "shop", "jobs")
-		wantUnobserved(t, err, "StabilizedMetric shop/jobs", "it has not been read yet")
+		clustertest.WantUnobserved(t, err, "StabilizedMetric shop/jobs", "it has not been read yet")
 		close(answer)
 		synctest.Wait()
 		if err := p.Ready(); err != nil {
@@ -46,18 +47,18 @@ func TestMetricsThatAreNotServed(t *testing.T) {
 	for _, lazy := range []bool{false, true} {
 		t.Run(fmt.Sprintf("lazy %t", lazy), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				f := newFakes(aMetric(t, "jobs", plainMetric))
+				f := clustertest.NewServer(aMetric(t, "jobs", plainMetric))
 				var installed atomic.Bool
-				f.keda.PrependReactor("list", v1alpha1.Resource, func(k8stesting.Action) (bool, runtime.Object, error) {
-					return !installed.Load(), nil, apierrors.NewNotFound(metricsGVR.GroupResource(), "")
+				f.Dynamic.PrependReactor("list", v1alpha1.Resource, func(k8stesting.Action) (bool, runtime.Object, error) {
+					return !installed.Load(), nil, apierrors.NewNotFound(clustertest.Metrics.GroupResource(), "")
 				})
-				p, _ := startPolicies(t, f, PoliciesOptions{Lazy: lazy, Patience: 200 * time.Millisecond})
-				if err := p.Ready(); lazy != (err == nil) || lazy != (len(f.keda.Actions()) == 0) {
-					t.Errorf("before anybody asks: ready %v, requests %v", err, f.keda.Actions())
+				p, _ := startPolicies(t, f, Options{Lazy: lazy, Patience: 200 * time.Millisecond})
+				if err := p.Ready(); lazy != (err == nil) || lazy != (len(f.Dynamic.Actions()) == 0) {
+					t.Errorf("before anybody asks: ready %v, requests %v", err, f.Dynamic.Actions())
 				}
 				started := time.Now()
 				_, err := p.Metric(t.Context(), "shop", "jobs")
-				wantUnobserved(t, err, "StabilizedMetric shop/jobs", "the cluster does not serve them (is what defines them installed?)")
+				clustertest.WantUnobserved(t, err, "StabilizedMetric shop/jobs", "the cluster does not serve them (is what defines them installed?)")
 				if took := time.Since(started); took != 200*time.Millisecond {
 					t.Errorf("waited %s, want 200ms", took)
 				}
@@ -78,14 +79,14 @@ func TestMetricsThatAreNotServed(t *testing.T) {
 
 func TestLazyPoliciesWaitForTheirFirstList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, _ := startPolicies(t, newFakes(aMetric(t, "jobs", plainMetric)), PoliciesOptions{Lazy: true})
+		p, _ := startPolicies(t, clustertest.NewServer(aMetric(t, "jobs", plainMetric)), Options{Lazy: true})
 		get(t, p, "jobs")
 		if _, err := p.Metric(t.Context(), "shop", "mails"); !errors.Is(err, scaling.ErrNoSuchMetric) {
 			t.Errorf("another: %v", err)
 		}
 	})
 	synctest.Test(t, func(t *testing.T) { // nobody asks, and it ends all the same
-		startPolicies(t, newFakes(), PoliciesOptions{Lazy: true})
+		startPolicies(t, clustertest.NewServer(), Options{Lazy: true})
 	})
 }
 
