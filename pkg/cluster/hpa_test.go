@@ -115,7 +115,7 @@ func TestToleranceIsTheControllersFloat(t *testing.T) {
 
 func TestOpaqueness(t *testing.T) {
 	with := func(old, replacement string) string { return strings.ReplaceAll(transparent, old, replacement) }
-	const anyJump = ", want one that allows any jump: Pods 100000 per 1 s"
+	const anyJump = ", want one without a rate limit: Pods 100000 per 1 s"
 	tests := []struct {
 		name, behavior string
 		want           []string
@@ -123,9 +123,9 @@ func TestOpaqueness(t *testing.T) {
 		{"transparent", transparent, nil},
 		{"no behavior", "", []string{noBehavior}},
 		{"an empty behavior: the defaults of Kubernetes", " {}", []string{
-			"spec.behavior.scaleUp.tolerance is not set, which means the cluster's, 0.1 by default; want 0",
+			"spec.behavior.scaleUp.tolerance is not set, so the cluster default applies (usually 0.1); want 0",
 			"spec.behavior.scaleUp.policies is Pods 4 per 15 s, Percent 100 per 15 s" + anyJump,
-			"spec.behavior.scaleDown.tolerance is not set, which means the cluster's, 0.1 by default; want 0",
+			"spec.behavior.scaleDown.tolerance is not set, so the cluster default applies (usually 0.1); want 0",
 			"spec.behavior.scaleDown.stabilizationWindowSeconds is 300, want 0",
 		}},
 		{"tolerances", with("tolerance: 0", "tolerance: 50m"), []string{

@@ -92,7 +92,7 @@ func (o *Observer) lookAtNative(namespace, metric string) (scaling.Observation, 
 	}
 	h, m := asks[0].hpa, asks[0].metric
 	if differences := disagreement(asks); len(differences) > 0 {
-		return known, fmt.Errorf("%w: External metric %s in %s is asked for with different %s; let each %s have a StabilizedMetric of its own",
+		return known, fmt.Errorf("%w: External metric %s in %s is used by HPAs with different %s; create a separate StabilizedMetric for each %s",
 			scaling.ErrAmbiguousTarget, metric, namespace, strings.Join(differences, ", "), kindHPA)
 	}
 	if h.problem != nil {
@@ -134,7 +134,7 @@ type ask struct {
 func (o *Observer) asking(namespace, metric string) ([]ask, error) {
 	found, err := o.hpas.ByIndex(byMetric, namespace+"/"+metric)
 	if err != nil {
-		return nil, fmt.Errorf("find what asks for metric %s in %s: %w", metric, namespace, err)
+		return nil, fmt.Errorf("find the HPAs that use metric %s in %s: %w", metric, namespace, err)
 	}
 	asks := make([]ask, 0, len(found))
 	for _, obj := range found {
@@ -194,7 +194,7 @@ func (h *nativeHPA) boundsInWords() string {
 // inWords is the target as a user may write it.
 func (m hpaMetric) inWords() string {
 	if m.value {
-		return "none, but a value"
+		return "not set, the target type is Value"
 	}
 	return fmt.Sprint(m.target.Float())
 }

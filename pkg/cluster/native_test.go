@@ -82,10 +82,10 @@ func TestNativeHPABecomesAnObservation(t *testing.T) {
 		{"a behavior that never wakes", hpaSpec(percent, "jobs: "+five) + "\nminReplicas: 0\n", "{}", func(o *scaling.Observation) {
 			o.ToZero = true
 			o.HPA.CannotWake = sleepless(clustertest.Parse[autoscalingv2.HPAScalingRules](t, "{policies: [{type: Percent, value: 100, periodSeconds: 15}]}"))
-			o.HPA.Opaque = []string{"spec.behavior.scaleUp.policies is Percent 100 per 15 s, want one that allows any jump: Pods 100000 per 1 s"}
+			o.HPA.Opaque = []string{"spec.behavior.scaleUp.policies is Percent 100 per 15 s, want one without a rate limit: Pods 100000 per 1 s"}
 		}},
 		{"and need not", hpaSpec(percent, "jobs: "+five), "{}", func(o *scaling.Observation) {
-			o.HPA.Opaque = []string{"spec.behavior.scaleUp.policies is Percent 100 per 15 s, want one that allows any jump: Pods 100000 per 1 s"}
+			o.HPA.Opaque = []string{"spec.behavior.scaleUp.policies is Percent 100 per 15 s, want one without a rate limit: Pods 100000 per 1 s"}
 		}},
 		{"no behavior", hpaSpec("", "jobs: "+five), "{}", func(o *scaling.Observation) {
 			o.HPA.Tolerance = algorithm.Tolerance{Down: 0.1, Up: 0.1}
@@ -120,15 +120,15 @@ func TestSeveralNativeHPAs(t *testing.T) {
 		{"they agree", map[string]string{"b": hpaSpec(transparent, "jobs: "+five), "a": hpaSpec(transparent, "mails: "+five, "jobs: {type: AverageValue, averageValue: 5000m}")}, ""},
 		{"a tolerance that is the default is one that is not set", map[string]string{"a": hpaSpec(" {scaleUp: {tolerance: 100m}}", "jobs: "+five), "b": hpaSpec("", "jobs: "+five)}, ""},
 		{"two targets", map[string]string{"b": hpaSpec(transparent, "jobs: {type: AverageValue, averageValue: 500m}"), "a": hpaSpec(transparent, "jobs: "+five)},
-			"ambiguous target: External metric jobs in shop is asked for with different averageValue (a: 5; b: 0.5); let each HorizontalPodAutoscaler have a StabilizedMetric of its own"},
+			"ambiguous target: External metric jobs in shop is used by HPAs with different averageValue (a: 5; b: 0.5); create a separate StabilizedMetric for each HorizontalPodAutoscaler"},
 		{"two targets in one", map[string]string{"a": hpaSpec(transparent, "jobs: "+five, "jobs: {type: Value, value: 5}")},
-			"ambiguous target: External metric jobs in shop is asked for with different averageValue (a: 5; a: none, but a value); let each HorizontalPodAutoscaler have a StabilizedMetric of its own"},
+			"ambiguous target: External metric jobs in shop is used by HPAs with different averageValue (a: 5; a: not set, the target type is Value); create a separate StabilizedMetric for each HorizontalPodAutoscaler"},
 		{"two workloads", map[string]string{"a": hpaSpec(transparent, "jobs: "+five), "b": elsewhere},
-			"ambiguous target: External metric jobs in shop is asked for with different scaleTargetRef (a: apps/Deployment/worker; b: apps/Deployment/mailer); let each HorizontalPodAutoscaler have a StabilizedMetric of its own"},
+			"ambiguous target: External metric jobs in shop is used by HPAs with different scaleTargetRef (a: apps/Deployment/worker; b: apps/Deployment/mailer); create a separate StabilizedMetric for each HorizontalPodAutoscaler"},
 		{"two bounds", map[string]string{"a": hpaSpec(transparent, "jobs: "+five), "b": strings.Replace(hpaSpec(transparent, "jobs: "+five), "maxReplicas: 100", "maxReplicas: 9", 1)},
-			"ambiguous target: External metric jobs in shop is asked for with different bounds (a: 1 to 100; b: 1 to 9); let each HorizontalPodAutoscaler have a StabilizedMetric of its own"},
+			"ambiguous target: External metric jobs in shop is used by HPAs with different bounds (a: 1 to 100; b: 1 to 9); create a separate StabilizedMetric for each HorizontalPodAutoscaler"},
 		{"everything", map[string]string{"a": elsewhere, "b": hpaSpec("", "jobs: {type: AverageValue, averageValue: 7}")},
-			"ambiguous target: External metric jobs in shop is asked for with different scaleTargetRef (a: apps/Deployment/mailer; b: apps/Deployment/worker), averageValue (a: 5; b: 7), tolerance (a: 0 down, 0 up; b: 0.1 down, 0.1 up); let each HorizontalPodAutoscaler have a StabilizedMetric of its own"},
+			"ambiguous target: External metric jobs in shop is used by HPAs with different scaleTargetRef (a: apps/Deployment/mailer; b: apps/Deployment/worker), averageValue (a: 5; b: 7), tolerance (a: 0 down, 0 up; b: 0.1 down, 0.1 up); create a separate StabilizedMetric for each HorizontalPodAutoscaler"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

@@ -78,7 +78,7 @@ func (d direction) opaqueness(rules *autoscalingv2.HPAScalingRules) []string {
 	}
 	switch {
 	case rules.Tolerance == nil:
-		report("tolerance", "is not set, which means the cluster's, 0.1 by default; want 0")
+		report("tolerance", "is not set, so the cluster default applies (usually 0.1); want 0")
 	case !rules.Tolerance.IsZero():
 		report("tolerance", "is %s, want 0", rules.Tolerance)
 	}
@@ -93,7 +93,7 @@ func (d direction) opaqueness(rules *autoscalingv2.HPAScalingRules) []string {
 		policies = d.policies
 	}
 	if !slices.ContainsFunc(policies, d.jumps) {
-		report("policies", "is %s, want one that allows any jump: Pods %d per %d s", inWords(policies), jumpPods, jumpPeriod)
+		report("policies", "is %s, want one without a rate limit: Pods %d per %d s", inWords(policies), jumpPods, jumpPeriod)
 	}
 	return found
 }

@@ -128,7 +128,7 @@ func (o *Observer) ownersOf(namespace string, t target) (scaling.Owners, error) 
 	}
 	found, err := o.hpas.ByIndex(byTarget, key)
 	if err != nil {
-		return scaling.Owners{}, fmt.Errorf("find what scales %s in %s: %w", t, namespace, err)
+		return scaling.Owners{}, fmt.Errorf("find the HPAs that scale %s in %s: %w", t, namespace, err)
 	}
 	if owners = namesOf(found); len(owners.Names) > 0 {
 		o.crowds.put(key, owners, changes)

@@ -167,7 +167,7 @@ func (p *Pods) Measure(ctx context.Context, of scaling.Scope, selector string, m
 	readings := make([]algorithm.Reading, len(metrics))
 	for i, m := range metrics {
 		if len(used) == 0 {
-			readings[i].Err = fmt.Errorf("%w: metrics.k8s.io has nothing of pods %s in %s yet: they may be too young, or metrics-server cannot reach their nodes",
+			readings[i].Err = fmt.Errorf("%w: metrics.k8s.io has no metrics for pods %s in %s yet: they may have just started, or metrics-server cannot reach their nodes",
 				algorithm.ErrNoData, chosen, of.Namespace)
 			continue
 		}
@@ -219,9 +219,9 @@ func (p *Pods) usage(ctx context.Context, namespace string, selector labels.Sele
 	list, err := p.dynamic.Resource(podMetrics).Namespace(namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, fmt.Errorf("grant Dashpot's service account list on pods of metrics.k8s.io in %s: %w", namespace, err)
+		return nil, fmt.Errorf("grant Dashpot's service account list on pods of metrics.k8s.io in %s (chart value rbac.podMetrics): %w", namespace, err)
 	case apierrors.IsNotFound(err), apierrors.IsServiceUnavailable(err):
-		return nil, fmt.Errorf("metrics.k8s.io does not answer, is metrics-server installed and well? %w", err)
+		return nil, fmt.Errorf("metrics.k8s.io is unavailable (is metrics-server installed and healthy?): %w", err)
 	case err != nil:
 		return nil, fmt.Errorf("list the metrics of pods in %s: %w", namespace, err)
 	}

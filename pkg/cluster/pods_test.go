@@ -133,7 +133,7 @@ func TestMeasure(t *testing.T) {
 		if got, want := k.measure(t.Context(), scopeOf(workerTarget), "tier=back", cpuUse), "a b c | a 250 c 250"; got != want {
 			t.Errorf("by a selector: got %s, want %s", got, want)
 		}
-		if got, want := k.measure(t.Context(), scopeOf(workerTarget), "tier=front", cpuUse), "| the metric has no data: metrics.k8s.io has nothing of pods tier=front in shop yet: they may be too young, or metrics-server cannot reach their nodes"; got != want {
+		if got, want := k.measure(t.Context(), scopeOf(workerTarget), "tier=front", cpuUse), "| the metric has no data: metrics.k8s.io has no metrics for pods tier=front in shop yet: they may have just started, or metrics-server cannot reach their nodes"; got != want {
 			t.Errorf("by a selector that finds none: got %s, want %s", got, want)
 		}
 		if want := []string{"app=worker,!canary", "tier=back", "tier=front"}; !slices.Equal(k.asked, want) {
@@ -157,9 +157,9 @@ func TestMeasureFails(t *testing.T) {
 		fail         error
 		want         string
 	}{
-		{"no metrics-server", workerTarget, apierrors.NewNotFound(resource, ""), "metrics.k8s.io does not answer, is metrics-server installed and well?"},
-		{"an unwell metrics-server", workerTarget, apierrors.NewServiceUnavailable("no endpoints"), "metrics.k8s.io does not answer, is metrics-server installed and well? no endpoints"},
-		{"not allowed", workerTarget, apierrors.NewForbidden(resource, "", nil), "grant Dashpot's service account list on pods of metrics.k8s.io in shop:"},
+		{"no metrics-server", workerTarget, apierrors.NewNotFound(resource, ""), "metrics.k8s.io is unavailable (is metrics-server installed and healthy?):"},
+		{"an unwell metrics-server", workerTarget, apierrors.NewServiceUnavailable("no endpoints"), "metrics.k8s.io is unavailable (is metrics-server installed and healthy?): no endpoints"},
+		{"not allowed", workerTarget, apierrors.NewForbidden(resource, "", nil), "grant Dashpot's service account list on pods of metrics.k8s.io in shop (chart value rbac.podMetrics):"},
 		{"anything else", workerTarget, errors.New("refused"), "list the metrics of pods in shop: refused"},
 		{"no such Deployment", "apps/Deployment/other", nil, "Deployment shop/other: not observed"},
 		{"no such kind", "example.org/Ship/other", nil, "find the resource of example.org/Ship/other: no matches for kind"},

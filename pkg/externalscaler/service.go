@@ -1,11 +1,8 @@
-// Package externalscaler serves KEDA: the gRPC service that an external or
-// external-push trigger calls. It translates and never decides.
+// Package externalscaler implements the gRPC service that KEDA calls for external and
+// external-push triggers. It translates requests; package scaling makes the decisions.
 //
-// What KEDA 2.21 makes of the answers shapes them. GetMetricSpec never fails, for
-// KEDA would rewrite the HPA without the metric. From one decision IsActive fails
-// exactly when GetMetrics does, for KEDA takes both or neither. The float fields
-// alone are set: KEDA prefers them when they are positive, and takes the integer
-// otherwise.
+// GetMetricSpec never fails, because KEDA would remove the metric from the HPA. IsActive
+// and GetMetrics fail together, because KEDA uses both results or neither.
 package externalscaler
 
 import (
@@ -74,7 +71,7 @@ func (s *Service) GetMetrics(ctx context.Context, req *pb.GetMetricsRequest) (*p
 		return nil, err
 	}
 	if asked := req.GetMetricName(); asked != "" && !strings.EqualFold(asked, policy.Metric) {
-		return nil, status.Errorf(codes.NotFound, "metric %q is not that of %s/%s, which is %q", asked, ref.Namespace, ref.Name, policy.Metric)
+		return nil, status.Errorf(codes.NotFound, "metric %q not found: this trigger of %s/%s serves %q", asked, ref.Namespace, ref.Name, policy.Metric)
 	}
 	answer, err := s.decide(ctx, ref, policy, req.GetScaledObjectRef())
 	if err != nil {
@@ -125,7 +122,7 @@ func (s *Service) StreamMetricSpec(*pb.ScaledObjectRef, grpc.ServerStreamingServ
 func (s *Service) resolve(sent *pb.ScaledObjectRef) (scaling.Ref, *scaling.Policy, error) {
 	ref := scaling.Ref{Kind: scaling.KindScaledObject, Namespace: sent.GetNamespace(), Name: sent.GetName()}
 	if ref.Name == "" || ref.Namespace == "" {
-		return ref, nil, status.Errorf(codes.InvalidArgument, "the request names no ScaledObject: name is %q, namespace is %q, and neither may be empty", ref.Name, ref.Namespace)
+		return ref, nil, status.Errorf(codes.InvalidArgument, "the request needs a ScaledObject name and namespace: name is %q, namespace is %q", ref.Name, ref.Namespace)
 	}
 	return ref, s.parser.Parse(sent.GetScalerMetadata()), nil
 }
@@ -133,7 +130,7 @@ func (s *Service) resolve(sent *pb.ScaledObjectRef) (scaling.Ref, *scaling.Polic
 // errEnvironment has KEDA look up anew what a trigger takes from its workload's environment, a
 // password for one, which it does after an error only. It then asks again at once, and gets
 // the answer: by then the failure is on file.
-var errEnvironment = status.Error(codes.Unavailable, "a source gave no number; what the trigger takes from the environment may have changed")
+var errEnvironment = status.Error(codes.Unavailable, "the source read failed; KEDA will resolve the trigger's FromEnv values again and retry")
 
 // decide evaluates a policy; its error is a status.
 func (s *Service) decide(ctx context.Context, ref scaling.Ref, policy *scaling.Policy, sent *pb.ScaledObjectRef) (scaling.Answer, error) {

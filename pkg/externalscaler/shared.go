@@ -16,7 +16,7 @@ type Metrics interface {
 }
 
 var (
-	errNoCluster = errors.New("this scaler observes no cluster, so it knows no StabilizedMetrics")
+	errNoCluster = errors.New("StabilizedMetrics need access to a cluster; check the scaler's --observe and --kubeconfig flags")
 	// errReplaced ends a stream whose shared policy has given way to another.
 	errReplaced = errors.New("policy replaced")
 )

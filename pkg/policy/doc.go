@@ -1,6 +1,6 @@
-// Package policy makes a scaling.Policy of a trigger's metadata.
+// Package policy parses a KEDA trigger's metadata, or the spec of a StabilizedMetric,
+// into a scaling.Policy.
 //
-// Every key is described once, as a metadata.Key: Keys are Dashpot's own, a trigger
-// type brings its own through the Sources interface. Parsing obeys the same keys
-// that documentation is made of.
+// [Keys] lists Dashpot's own keys, and [Sources] supplies those of each trigger type. The
+// parser and the reference documentation use the same definitions.
 package policy

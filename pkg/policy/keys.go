@@ -18,44 +18,44 @@ const day = 24 * 60 * 60
 var (
 	sourceKey = metadata.Key{
 		Name: "source", Required: true,
-		Meaning: "What to read: the type that the trigger has in KEDA.",
+		Meaning: "The metric source, named like the KEDA trigger type.",
 	}
 	behaviorKey = metadata.Key{
 		Name: "behavior", Kind: metadata.Mapping, Fields: []metadata.Key{scaleUpKey, scaleDownKey},
-		Meaning: "Windows, rate policies and tolerances as in autoscaling/v2, kept by Dashpot. {} means the defaults of all. Without it the HPA's own apply.",
+		Meaning: "Stabilization windows, scaling policies and tolerances in autoscaling/v2 format, applied by Dashpot. {} selects all defaults. If absent, the HPA's own behavior applies.",
 	}
 	cooldownKey = metadata.Key{
 		Name: "cooldownPeriod", Kind: metadata.Seconds, Range: metadata.Range{Min: 0, Max: 30 * day}, Default: "300",
-		Meaning: "How long after the last active reading the workload is kept awake. Only with behavior.",
+		Meaning: "How long to wait after the trigger was last active before scaling to zero. Requires behavior.",
 	}
 	intervalKey = metadata.Key{
 		Name: "interval", Kind: metadata.Seconds, Range: metadata.Range{Min: 1, Max: 300},
-		Meaning: "How old a reading may be before the source is read again. By default the source's own interval, 5 for Redis.",
+		Meaning: "How long a metric value is cached. The default depends on the source: 5 for Redis, 15 for Prometheus.",
 	}
 	minKey = metadata.Key{
 		Name: "minReplicaCount", Kind: metadata.Whole, Range: metadata.Range{Min: 0, Max: maxCount},
-		Meaning: "Narrows the ScaledObject's minReplicaCount. Only with behavior.",
+		Meaning: "Raises the ScaledObject's minReplicaCount. Requires behavior.",
 	}
 	maxKey = metadata.Key{
 		Name: "maxReplicaCount", Kind: metadata.Whole, Range: metadata.Range{Min: 1, Max: maxCount},
-		Meaning: "Narrows the ScaledObject's maxReplicaCount. Only with behavior.",
+		Meaning: "Lowers the ScaledObject's maxReplicaCount. Requires behavior.",
 	}
 	metricNameKey = metadata.Key{
 		Name:    "metricName",
 		Format:  "a name without control characters (each of / . : % ( ) becomes a dash)",
-		Meaning: "The metric's name as the HPA sees it. By default that of KEDA's own scaler, such as redis-LIST.",
+		Meaning: "The metric name in the HPA. Defaults to the name that KEDA's scaler uses, such as redis-LIST.",
 	}
 	fallbackKey = metadata.Key{
 		Name: "fallback", Kind: metadata.Mapping, Fields: []metadata.Key{afterKey, replicasKey, fallbackBehaviorKey},
-		Meaning: "What to recommend once the source has failed for long.",
+		Meaning: "The replica count to use while the source keeps failing.",
 	}
 	metricKey = metadata.Key{
-		Name: "metric", Format: "the name of a StabilizedMetric of the ScaledObject's namespace",
-		Meaning: "Follow the policy of this StabilizedMetric. Only metricName may stand beside it.",
+		Name: "metric", Format: "the name of a StabilizedMetric in the ScaledObject's namespace",
+		Meaning: "Use the triggers and behavior of this StabilizedMetric. Can be combined only with metricName.",
 	}
 	shadowKey = metadata.Key{
 		Name: "shadow", Kind: metadata.Flag, Default: "false",
-		Meaning: "Decide by behavior and report it, but send what would be sent without behavior.",
+		Meaning: "Dry run: report what behavior would decide, but pass the metric value through unchanged.",
 	}
 )
 
@@ -63,21 +63,21 @@ var (
 var (
 	scaleUpKey = metadata.Key{
 		Name: "scaleUp", Kind: metadata.Mapping, Fields: ruleKeys(0, "[{type: Pods, value: 4, periodSeconds: 15}, {type: Percent, value: 100, periodSeconds: 15}]"),
-		Meaning: "How the workload may grow.",
+		Meaning: "Rules for scaling up.",
 	}
 	scaleDownKey = metadata.Key{
 		Name: "scaleDown", Kind: metadata.Mapping, Fields: ruleKeys(300, "[{type: Percent, value: 100, periodSeconds: 15}]"),
-		Meaning: "How the workload may shrink.",
+		Meaning: "Rules for scaling down.",
 	}
 	selectKey = metadata.Key{
 		Name:    "selectPolicy",
 		Choices: []string{string(algorithm.SelectMax), string(algorithm.SelectMin), string(algorithm.SelectDisabled)},
 		Default: string(algorithm.SelectMax),
-		Meaning: "Which of several policies decides: the one that allows the largest change, the smallest, or no change at all.",
+		Meaning: "Use the scaling policy that allows the largest or the smallest change, or disable scaling in this direction.",
 	}
 	toleranceKey = metadata.Key{
 		Name: "tolerance", Format: "a number or quantity from 0 to 1000000, such as 0.1 or 100m", Default: "0.1",
-		Meaning: "How far the reading may be off the target before anything happens, as a fraction.",
+		Meaning: "The fraction by which the metric value may differ from the target without scaling.",
 	}
 	typeKey = metadata.Key{
 		Name: "type", Choices: []string{string(algorithm.PodsPolicy), string(algorithm.PercentPolicy)}, Required: true,
@@ -85,7 +85,7 @@ var (
 	}
 	valueKey = metadata.Key{
 		Name: "value", Kind: metadata.Whole, Range: metadata.Range{Min: 1, Max: maxCount}, Required: true,
-		Meaning: "How many pods, or percent of the count at the period's start, the count may change per period.",
+		Meaning: "The largest change per period, in pods or in percent of the replicas at the start of the period.",
 	}
 	periodKey = metadata.Key{
 		Name: "periodSeconds", Kind: metadata.Whole, Range: metadata.Range{Min: 1, Max: 1800}, Required: true,
@@ -97,15 +97,15 @@ var (
 var (
 	afterKey = metadata.Key{
 		Name: "after", Kind: metadata.Seconds, Range: metadata.Range{Min: 1, Max: day}, Required: true,
-		Meaning: "How long readings must have failed.",
+		Meaning: "How long the source must fail before the fallback applies.",
 	}
 	replicasKey = metadata.Key{
 		Name: "replicas", Kind: metadata.Whole, Range: metadata.Range{Min: 0, Max: maxCount}, Required: true,
-		Meaning: "The count to recommend then.",
+		Meaning: "The desired replicas during the fallback.",
 	}
 	fallbackBehaviorKey = metadata.Key{
 		Name: "behavior", Choices: []string{fallbackRaises, fallbackStatic}, Default: fallbackRaises,
-		Meaning: "Whether replicas only raises the present count or replaces it.",
+		Meaning: "Whether the fallback can only scale up (currentReplicasIfHigher) or also down (static).",
 	}
 )
 
@@ -148,14 +148,14 @@ var (
 func windowKey(seconds int) metadata.Key {
 	return metadata.Key{
 		Name: "stabilizationWindowSeconds", Kind: metadata.Whole, Range: metadata.Range{Min: 0, Max: 3600}, Default: strconv.Itoa(seconds),
-		Meaning: "How long the most cautious recommendation holds the count.",
+		Meaning: "How many seconds of past recommendations are considered. The one that scales least is used.",
 	}
 }
 
 func policiesKey(fallback string) metadata.Key {
 	return metadata.Key{
 		Name: "policies", Kind: metadata.List, Default: fallback, Fields: []metadata.Key{typeKey, valueKey, periodKey},
-		Meaning: "How fast the count may change.",
+		Meaning: "Scaling policies that limit the rate of change.",
 	}
 }
 

@@ -49,13 +49,13 @@ func (p Parser) parseTrigger(m *metadata.Map, path string, values, secret map[st
 	if size > maxMetadata {
 		of := ""
 		if len(secret) > 0 {
-			of = " (with those of its Secret)"
+			of = " (including its Secret)"
 		}
 		entries.Conflict(tooLarge+of, size, maxMetadata)
 		return
 	}
 	for _, name := range both {
-		entries.Conflict("%s: stands in the metadata and in the Secret; leave it in one of them", name)
+		entries.Conflict("%s: set in both the metadata and the Secret; remove one", name)
 	}
 	refuseEnvironment(entries, values)
 	_, keys := p.parseSource(entries, triggerTypeKey, policy)
@@ -106,7 +106,7 @@ func nameForSource(values map[string]string, known []metadata.Key) {
 func refuseEnvironment(m *metadata.Map, values map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if plain, ok := strings.CutSuffix(name, "FromEnv"); ok {
-			m.Conflict("%s: there is no environment to take it from; set %s here, or in the Secret of secretRef if it is a credential", name, plain)
+			m.Conflict("%s: not supported in a StabilizedMetric; set %s here, or in the Secret of secretRef if it is a credential", name, plain)
 		}
 	}
 }

@@ -222,7 +222,7 @@ func TestMetricSecrets(t *testing.T) {
 		{"entries for others, one of them nearly a key", queue, values{"password": "hunter2", "pasword": "x", "tls.key": "x", "type": "x", "host": "shown", "listLength": "7"}, nil},
 		{
 			"in both, and even equal", "triggers: [{type: redis, metadata: {address: 'redis:6379', listName: jobs, password: hunter2}}]",
-			values{"password": "hunter2"}, []string{"triggers[0].password: stands in the metadata and in the Secret; leave it in one of them"},
+			values{"password": "hunter2"}, []string{"triggers[0].password: set in both the metadata and the Secret; remove one"},
 		},
 		{
 			"what shows in messages is no secret", "triggers: [{type: redis, metadata: {listName: jobs}}]", values{"address": "hunter2:1"},
@@ -230,7 +230,7 @@ func TestMetricSecrets(t *testing.T) {
 		},
 		{
 			"the environment", "triggers: [{type: redis, metadata: {address: 'redis:6379', listName: jobs, passwordFromEnv: PASSWORD}}]", nil,
-			[]string{"triggers[0].passwordFromEnv: there is no environment to take it from; set password here, or in the Secret of secretRef if it is a credential"},
+			[]string{"triggers[0].passwordFromEnv: not supported in a StabilizedMetric; set password here, or in the Secret of secretRef if it is a credential"},
 		},
 	}
 	parser := newParser(t)
@@ -262,7 +262,7 @@ func TestMetricSize(t *testing.T) {
 		t.Errorf("65536 bytes: %v, and a size of %d", p.Invalid, p.Size)
 	}
 	wantProblems(t, parseMetric(parser, spec, values{"password": strings.Repeat("x", 64<<10-rest+1)}),
-		[]string{"triggers[0].metadata has 65537 bytes in keys and values, at most 65536 are allowed (with those of its Secret)"})
+		[]string{"triggers[0].metadata has 65537 bytes in keys and values, at most 65536 are allowed (including its Secret)"})
 }
 
 func TestMetricWarnings(t *testing.T) {
@@ -284,7 +284,7 @@ func TestMetricWarnings(t *testing.T) {
 		},
 		{
 			"activation above target", "triggers: [{type: redis, metadata: {address: 'redis:6379', listName: jobs, activationListLength: '50'}}]",
-			[]string{"triggers[0]: the activation threshold 50 is above the target 5: readings between them count as no work, however many replicas they ask for"},
+			[]string{"triggers[0]: the activation threshold 50 is above the target 5: values between the two do not activate the workload; lower the activation threshold"},
 		},
 	}
 	parser := newParser(t)

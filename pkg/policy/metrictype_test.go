@@ -22,8 +22,8 @@ func (noPods) Measure(context.Context, scaling.Scope, string, []algorithm.Metric
 // TestMetricType: metricType is a key of cpu and memory, and has no effect in the metadata
 // of anything else. Its former name would turn 512 bytes into 512 percent.
 func TestMetricType(t *testing.T) {
-	const noEffect = "metricType: no effect in a trigger's metadata; set it on the trigger, beside type"
-	const removed = "type: no longer a key, in KEDA either; set metricType"
+	const noEffect = "metricType: no effect in a trigger's metadata; set it on the trigger, next to type"
+	const removed = "type: removed in KEDA and not supported; use metricType"
 	pods := func(changes values) values {
 		return with(values{"scalerAddress": "dashpot:9090", "source": "cpu", "metricType": "Utilization", "value": "60"}, changes)
 	}

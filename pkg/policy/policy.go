@@ -95,7 +95,7 @@ func parseShared(m *metadata.Map) *scaling.Policy {
 	policy.Metric = parseMetricName(m, name) + replicasSuffix
 	for _, k := range Keys() {
 		if k.Name != metricKey.Name && k.Name != metricNameKey.Name && m.Has(k) {
-			m.Conflict("%s: must not stand beside metric, whose StabilizedMetric has the policy", k.Name)
+			m.Conflict("%s: cannot be combined with metric; set it in the StabilizedMetric", k.Name)
 		}
 	}
 	warnMisplaced(m, policy)
@@ -153,7 +153,7 @@ func (p Parser) parseSource(m *metadata.Map, key metadata.Key, policy *scaling.P
 	trigger, metric, interval := p.Sources.Parse(source, m)
 	policy.Triggers, policy.Interval = append(policy.Triggers, trigger), max(policy.Interval, interval)
 	if !trigger.Counts && trigger.Activation > trigger.Target.Float() {
-		m.Remark("the activation threshold %v is above the target %v: readings between them count as no work, however many replicas they ask for",
+		m.Remark("the activation threshold %v is above the target %v: values between the two do not activate the workload; lower the activation threshold",
 			trigger.Activation, trigger.Target.Float())
 	}
 	return metric, keys
@@ -251,7 +251,7 @@ func warnMisplaced(m *metadata.Map, policy *scaling.Policy) {
 	if len(names) > 0 {
 		advice := "set them in the ScaledObject's spec"
 		if !policy.Stabilised() {
-			advice += " (minReplicaCount, maxReplicaCount and cooldownPeriod may stand here together with behavior)"
+			advice += " (minReplicaCount, maxReplicaCount and cooldownPeriod apply here only when behavior is set)"
 		}
 		m.Warn("%s: no effect in a trigger's metadata; %s", strings.Join(names, ", "), advice)
 	}
@@ -264,8 +264,8 @@ func checkMetricType(m *metadata.Map, keys []metadata.Key) {
 	has := slices.ContainsFunc(keys, func(k metadata.Key) bool { return k.Name == metricTypeKey.Name })
 	switch {
 	case has && m.Has(removedTypeKey):
-		m.Conflict("type: no longer a key, in KEDA either; set metricType")
+		m.Conflict("type: removed in KEDA and not supported; use metricType")
 	case !has && m.Has(metricTypeKey):
-		m.Warn("metricType: no effect in a trigger's metadata; set it on the trigger, beside type")
+		m.Warn("metricType: no effect in a trigger's metadata; set it on the trigger, next to type")
 	}
 }

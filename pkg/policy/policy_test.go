@@ -156,15 +156,15 @@ func wantProblems(t *testing.T, p *scaling.Policy, want []string) {
 
 func TestWarnings(t *testing.T) {
 	const alone = "no effect in a trigger's metadata; set them in the ScaledObject's spec"
-	const aloneToo = alone + " (minReplicaCount, maxReplicaCount and cooldownPeriod may stand here together with behavior)"
+	const aloneToo = alone + " (minReplicaCount, maxReplicaCount and cooldownPeriod apply here only when behavior is set)"
 	tests := []struct {
 		name     string
 		metadata values
 		want     []string
 	}{
 		{"unknown", jobs(values{"connection": "main", "createConsumerGroup": "yes"}), []string{"connection: unknown key, ignored", "createConsumerGroup: unknown key, ignored"}},
-		{"C26: metricType Utilization", promql(values{"metricType": "Utilization"}), []string{"metricType: no effect in a trigger's metadata; set it on the trigger, beside type"}},
-		{"metricType", jobs(values{"metricType": "Value"}), []string{"metricType: no effect in a trigger's metadata; set it on the trigger, beside type"}},
+		{"C26: metricType Utilization", promql(values{"metricType": "Utilization"}), []string{"metricType: no effect in a trigger's metadata; set it on the trigger, next to type"}},
+		{"metricType", jobs(values{"metricType": "Value"}), []string{"metricType: no effect in a trigger's metadata; set it on the trigger, next to type"}},
 		{"cooldown in pass-through", jobs(values{"cooldownPeriod": "60"}), []string{"cooldownPeriod: " + aloneToo}},
 		{"cooldown stabilised", jobs(values{"cooldownPeriod": "60", "behavior": "{}"}), nil},
 		{"polling stabilised", jobs(values{"pollingInterval": "60", "behavior": "{}"}), []string{"pollingInterval: " + alone}},
@@ -225,7 +225,7 @@ func TestScaledObjectKeysInMetadata(t *testing.T) {
 // jobs ask for four replicas and wake none.
 func TestActivationAboveTarget(t *testing.T) {
 	p := good(t, jobs(values{"listLength": "10", "activationListLength": "50"}))
-	want := "the activation threshold 50 is above the target 10: readings between them count as no work, however many replicas they ask for"
+	want := "the activation threshold 50 is above the target 10: values between the two do not activate the workload; lower the activation threshold"
 	if !slices.Equal(p.Warnings, []string{want}) {
 		t.Errorf("got %q, want %q", p.Warnings, want)
 	}

@@ -4,14 +4,15 @@ import "k8s.io/apimachinery/pkg/util/intstr"
 
 // Behavior says how fast the number of replicas may change.
 type Behavior struct {
-	// scaleUp says how the workload may grow. By default it doubles or grows by 4
-	// pods in 15 seconds, whichever is more, without a window.
+	// scaleUp has the rules for scaling up. By default the workload doubles or
+	// adds 4 pods every 15 seconds, whichever is more, with no stabilization
+	// window.
 	//
 	// +optional
 	// +kubebuilder:default={}
 	ScaleUp *ScaleUp `json:"scaleUp,omitempty"`
-	// scaleDown says how the workload may shrink. By default it goes to the
-	// highest count that was recommended in the last 300 seconds at once.
+	// scaleDown has the rules for scaling down. By default the workload scales to
+	// the highest recommendation of the last 300 seconds, with no rate limit.
 	//
 	// +optional
 	// +kubebuilder:default={}
@@ -24,23 +25,23 @@ type Behavior struct {
 
 // ScaleUp says how the workload may grow.
 type ScaleUp struct {
-	// stabilizationWindowSeconds is for how many seconds the lowest recommendation
-	// holds the count, from 0 to 3600; 0 by default.
+	// stabilizationWindowSeconds is how many seconds of past recommendations are
+	// considered, from 0 to 3600. The lowest is used. Defaults to 0.
 	//
 	// +optional
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=3600
 	StabilizationWindowSeconds *int32 `json:"stabilizationWindowSeconds,omitempty"`
-	// selectPolicy says which of several policies decides: the one that allows the
-	// largest change (Max, the default), the smallest (Min), or no change at all
-	// (Disabled).
+	// selectPolicy selects the scaling policy that allows the largest change (Max,
+	// the default) or the smallest (Min). Disabled turns off scaling in this
+	// direction.
 	//
 	// +optional
 	// +kubebuilder:default=Max
 	SelectPolicy SelectPolicy `json:"selectPolicy,omitempty"`
-	// policies say how fast the count may grow, from 1 to 16 of them. By default 4
-	// pods or 100 percent in 15 seconds.
+	// policies lists from 1 to 16 limits on the scale-up rate. Defaults to 4 pods
+	// or 100 percent every 15 seconds.
 	//
 	// +optional
 	// +listType=atomic
@@ -48,9 +49,9 @@ type ScaleUp struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	Policies []RatePolicy `json:"policies,omitempty"`
-	// tolerance is how far above the target the reading may be before anything
-	// happens: a fraction from 0 to 1000000 as a quoted number, such as "0.1" or
-	// 100m for ten percent, which is the default.
+	// tolerance is the fraction by which the metric value may exceed the target
+	// without scaling up: a quoted number or quantity from 0 to 1000000. Defaults
+	// to "0.1" (10 percent).
 	//
 	// +optional
 	// +kubebuilder:default="0.1"
@@ -62,23 +63,23 @@ type ScaleUp struct {
 
 // ScaleDown says how the workload may shrink.
 type ScaleDown struct {
-	// stabilizationWindowSeconds is for how many seconds the highest
-	// recommendation holds the count, from 0 to 3600; 300 by default.
+	// stabilizationWindowSeconds is how many seconds of past recommendations are
+	// considered, from 0 to 3600. The highest is used. Defaults to 300.
 	//
 	// +optional
 	// +kubebuilder:default=300
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=3600
 	StabilizationWindowSeconds *int32 `json:"stabilizationWindowSeconds,omitempty"`
-	// selectPolicy says which of several policies decides: the one that allows the
-	// largest change (Max, the default), the smallest (Min), or no change at all
-	// (Disabled).
+	// selectPolicy selects the scaling policy that allows the largest change (Max,
+	// the default) or the smallest (Min). Disabled turns off scaling in this
+	// direction.
 	//
 	// +optional
 	// +kubebuilder:default=Max
 	SelectPolicy SelectPolicy `json:"selectPolicy,omitempty"`
-	// policies say how fast the count may shrink, from 1 to 16 of them. By default
-	// 100 percent in 15 seconds.
+	// policies lists from 1 to 16 limits on the scale-down rate. Defaults to 100
+	// percent every 15 seconds.
 	//
 	// +optional
 	// +listType=atomic
@@ -86,9 +87,9 @@ type ScaleDown struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	Policies []RatePolicy `json:"policies,omitempty"`
-	// tolerance is how far below the target the reading may be before anything
-	// happens: a fraction from 0 to 1000000 as a quoted number, such as "0.1" or
-	// 100m for ten percent, which is the default.
+	// tolerance is the fraction by which the metric value may fall below the
+	// target without scaling down: a quoted number or quantity from 0 to 1000000.
+	// Defaults to "0.1" (10 percent).
 	//
 	// +optional
 	// +kubebuilder:default="0.1"
@@ -105,13 +106,12 @@ type SelectPolicy string
 
 // RatePolicy limits the change in a period.
 type RatePolicy struct {
-	// type is the unit of value: Pods, or Percent of the count at the period's
-	// start.
+	// type is the unit of value: Pods, or Percent of the replicas at the start of
+	// the period.
 	//
 	// +kubebuilder:validation:Enum=Pods;Percent
 	Type string `json:"type"`
-	// value is by how many pods or percent the count may change per period, from 1
-	// to 1000000.
+	// value is the largest change per period, from 1 to 1000000.
 	//
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000

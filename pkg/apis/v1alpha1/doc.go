@@ -1,4 +1,4 @@
-// Package v1alpha1 is the API of Dashpot's own objects, group dashpot.dev.
+// Package v1alpha1 defines StabilizedMetric, in the API group dashpot.dev.
 //
 // +kubebuilder:object:generate=true
 // +groupName=dashpot.dev

@@ -2,56 +2,56 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Status is what was last decided, and what keeps the metric from working.
+// Status reports the last decision and any problems.
 type Status struct {
-	// observedGeneration is the generation of the spec that the status is about.
+	// observedGeneration is the generation of the spec that this status describes.
 	//
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// conditions are the findings of the last decision, with the types and reasons
-	// of a HorizontalPodAutoscaler's where it has them: ScalingActive,
-	// AbleToScale, ScalingLimited.
+	// conditions describe the last decision. ScalingActive, AbleToScale and
+	// ScalingLimited have the same meaning as on a HorizontalPodAutoscaler.
 	//
 	// +optional
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
-	// lastDecision is what was last decided.
+	// lastDecision summarizes the most recent scaling decision.
 	//
 	// +optional
 	LastDecision *LastDecision `json:"lastDecision,omitempty"`
 }
 
-// LastDecision is a decision in short. Where none could be made, all but time and why is
-// absent: a 0 would be taken for one.
+// LastDecision summarizes a scaling decision. After an error the counts are
+// absent, not 0.
 type LastDecision struct {
-	// time is when it was made.
+	// time is when the decision was made.
 	Time metav1.Time `json:"time"`
-	// horizontalPodAutoscaler is the name of the one that reads the metric.
+	// horizontalPodAutoscaler is the name of the HPA that uses the metric.
 	//
 	// +optional
 	HorizontalPodAutoscaler string `json:"horizontalPodAutoscaler,omitempty"`
-	// reading is the value of the trigger that decided.
+	// reading is the metric value of the trigger that needs the most replicas.
 	//
 	// +optional
 	Reading string `json:"reading,omitempty"`
-	// currentReplicas is the count that the workload ran.
+	// currentReplicas is the workload's replica count before the decision.
 	//
 	// +optional
 	CurrentReplicas *int32 `json:"currentReplicas,omitempty"`
-	// recommendedReplicas is what the formula gives, before windows and limits.
+	// recommendedReplicas is the replica count before stabilization windows,
+	// scaling policies and bounds are applied.
 	//
 	// +optional
 	RecommendedReplicas *int32 `json:"recommendedReplicas,omitempty"`
-	// replicas is the decided count.
+	// replicas is the desired replica count.
 	//
 	// +optional
 	Replicas *int32 `json:"replicas,omitempty"`
-	// active says whether the workload is to be awake.
+	// active is true if the workload should have at least one replica.
 	//
 	// +optional
 	Active *bool `json:"active,omitempty"`
-	// value is the metric's value as it is served.
+	// value is the external metric value that the HPA receives.
 	//
 	// +optional
 	Value string `json:"value,omitempty"`

@@ -10,21 +10,21 @@ const (
 	Resource = "stabilizedmetrics"
 )
 
-// StabilizedMetric is a metric that a HorizontalPodAutoscaler of its namespace
-// reads by its name, as spec.metrics[].external.metric.name. Its value is the
-// number of replicas that was decided from its triggers, times the
-// averageValue of that HorizontalPodAutoscaler; without behavior it is the
-// reading. A KEDA trigger of type external or external-push follows it with
-// the metadata "metric: NAME".
+// StabilizedMetric defines an external metric. A HorizontalPodAutoscaler (HPA)
+// in the same namespace references it by name in
+// spec.metrics[].external.metric.name. With behavior, its value is the desired
+// replicas times the HPA's averageValue. Without behavior, it is the trigger's
+// metric value. A KEDA trigger of type external or external-push references it
+// with the metadata "metric: NAME".
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:validation:XValidation:rule="!(self.metadata.name in ['status', 'finalize'])",message="a metric cannot be called status or finalize: Kubernetes takes namespaces/NAMESPACE/status for a part of the namespace"
+// +kubebuilder:validation:XValidation:rule="!(self.metadata.name in ['status', 'finalize'])",message="a metric cannot be called status or finalize: Kubernetes reserves these names for namespace subresources"
 // +kubebuilder:resource:path=stabilizedmetrics,singular=stabilizedmetric,shortName=smetric,categories=dashpot
-// +kubebuilder:printcolumn:name="Trigger",type=string,JSONPath=`.spec.triggers[*].type`,description="What is read: the type of the first trigger"
-// +kubebuilder:printcolumn:name="Reading",type=string,JSONPath=`.status.lastDecision.reading`,description="The value of the trigger that decided"
-// +kubebuilder:printcolumn:name="Replicas",type=integer,JSONPath=`.status.lastDecision.replicas`,description="The count that was decided"
-// +kubebuilder:printcolumn:name="Active",type=boolean,JSONPath=`.status.lastDecision.active`,description="Whether the workload is to be awake"
+// +kubebuilder:printcolumn:name="Trigger",type=string,JSONPath=`.spec.triggers[*].type`,description="The type of the first trigger"
+// +kubebuilder:printcolumn:name="Reading",type=string,JSONPath=`.status.lastDecision.reading`,description="The metric value of the trigger that needs the most replicas"
+// +kubebuilder:printcolumn:name="Replicas",type=integer,JSONPath=`.status.lastDecision.replicas`,description="Desired replicas"
+// +kubebuilder:printcolumn:name="Active",type=boolean,JSONPath=`.status.lastDecision.active`,description="Whether the workload should have at least one replica"
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="ScalingActive")].reason`,description="The reason of the condition ScalingActive"
 // +kubebuilder:printcolumn:name="Why",type=string,priority=1,JSONPath=`.status.lastDecision.why`,description="The decision's reason in one sentence"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
@@ -32,10 +32,10 @@ type StabilizedMetric struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec says what is read, and how the number of replicas follows from it.
+	// spec defines the triggers and the scaling behavior.
 	Spec Spec `json:"spec"`
-	// status is what was last decided, and what keeps the metric from working. It
-	// is written by Dashpot's adapter.
+	// status reports the last decision and any problems. Dashpot's metrics adapter
+	// writes it.
 	//
 	// +optional
 	Status Status `json:"status,omitempty"`
@@ -51,104 +51,100 @@ type StabilizedMetricList struct {
 	Items []StabilizedMetric `json:"items"`
 }
 
-// Spec says what is read, and how the number of replicas follows from it.
+// Spec defines the triggers and the scaling behavior.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.minReplicaCount) || !has(self.maxReplicaCount) || self.minReplicaCount <= self.maxReplicaCount",fieldPath=".minReplicaCount",message="must not be above maxReplicaCount",messageExpression="'minReplicaCount %d: must not be above maxReplicaCount %d'.format([self.minReplicaCount, self.maxReplicaCount])"
 type Spec struct {
-	// triggers are what is read, from 1 to 16 of them. The one that asks for the
-	// most replicas decides.
+	// triggers lists from 1 to 16 metric sources. The trigger that needs the most
+	// replicas is the desired replicas during the fallback, from 0 to 1000000.
 	//
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	Triggers []Trigger `json:"triggers"`
-	// behavior are windows, rate policies and tolerances as a
-	// HorizontalPodAutoscaler's spec.behavior has them, kept by Dashpot across
-	// restarts. {} means the defaults of all. Without it the
-	// HorizontalPodAutoscaler's own behavior applies to the readings, which are
-	// then passed on as they are. With it the HorizontalPodAutoscaler's own has to
-	// be transparent: stabilizationWindowSeconds 0, tolerance "0" and one policy
-	// Pods 100000 per 1 second, both in scaleUp and in scaleDown.
+	// behavior sets stabilization windows, scaling policies and tolerances, in the
+	// format of an HPA's spec.behavior. Dashpot applies them and keeps their state
+	// across restarts. {} selects all defaults. If absent, metric values pass
+	// through and the HPA's own behavior applies. If set, turn off the HPA's own
+	// in both scaleUp and scaleDown: stabilizationWindowSeconds 0, one policy of
+	// 100000 Pods per 1 second and, if the cluster supports the field, tolerance
+	// "0".
 	//
 	// +optional
 	Behavior *Behavior `json:"behavior,omitempty"`
-	// cooldownPeriod is how many seconds after the last active reading the
-	// workload is kept awake, from 0 to 2592000 (30 days); 300 by default. It has
-	// an effect only with behavior, and where the HorizontalPodAutoscaler's
-	// minReplicas is 0.
+	// cooldownPeriod is how many seconds to wait after a trigger was last active
+	// before scaling to zero, from 0 to 2592000 (30 days). Defaults to 300.
+	// Requires behavior and an HPA with minReplicas 0.
 	//
 	// +optional
 	// +kubebuilder:default=300
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2592000
 	CooldownPeriod *int32 `json:"cooldownPeriod,omitempty"`
-	// interval is how many seconds old a reading may be before the trigger is read
-	// again, from 1 to 300. It is what KEDA calls pollingInterval. By default it
-	// is the trigger type's own: 5 for Redis, 15 for Prometheus, the longest if
-	// there are several.
+	// interval is how many seconds a metric value is cached, from 1 to 300, like
+	// KEDA's pollingInterval. Defaults to 5 for Redis and 15 for Prometheus. With
+	// several triggers, the longest default applies.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=300
 	Interval *int32 `json:"interval,omitempty"`
-	// minReplicaCount narrows the HorizontalPodAutoscaler's minReplicas, from 0 to
-	// 1000000 replicas. It must not be above maxReplicaCount, and has an effect
-	// only with behavior.
+	// minReplicaCount raises the HPA's minReplicas, from 0 to 1000000. It must not
+	// exceed maxReplicaCount. Requires behavior.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=1000000
 	MinReplicaCount *int32 `json:"minReplicaCount,omitempty"`
-	// maxReplicaCount narrows the HorizontalPodAutoscaler's maxReplicas, from 1 to
-	// 1000000 replicas. It has an effect only with behavior.
+	// maxReplicaCount lowers the HPA's maxReplicas, from 1 to 1000000. Requires
+	// behavior.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	MaxReplicaCount *int32 `json:"maxReplicaCount,omitempty"`
-	// fallback is what to recommend once the triggers could not be read for long.
-	// Without it the present count is held for as long as that lasts.
+	// fallback sets the replica count to use while the triggers keep failing. If
+	// absent, the current replicas are held.
 	//
 	// +optional
 	Fallback *Fallback `json:"fallback,omitempty"`
-	// shadow decides by behavior and reports it in the status, but sends what
-	// would be sent without behavior: a rehearsal. false by default.
+	// shadow enables a dry run: the status reports what behavior would decide, but
+	// the metric value passes through unchanged. Defaults to false.
 	//
 	// +optional
 	// +kubebuilder:default=false
 	Shadow bool `json:"shadow,omitempty"`
 }
 
-// Trigger is one number to read.
+// Trigger is one metric source.
 type Trigger struct {
-	// type is the type that the trigger has in KEDA, such as redis, redis-streams
-	// or prometheus. One that this release does not know is reported in the
-	// status.
+	// type is the KEDA trigger type, such as redis, redis-streams or prometheus.
+	// An unsupported type is reported in the status.
 	//
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
 	Type string `json:"type"`
-	// metadata has the keys that KEDA's scaler of that type has, such as listName
-	// or query. All values are texts, so quote numbers: listLength: "5". As in
-	// KEDA, an empty value is as good as none.
+	// metadata takes the same keys as KEDA's scaler of this type, such as listName
+	// or query. Values are strings, so quote numbers: listLength: "5". An empty
+	// value counts as absent.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
-	// +kubebuilder:validation:XValidation:rule="!('source' in self)",message="source must not be here: type says what to read"
-	// +kubebuilder:validation:XValidation:rule="!('type' in self)",message="type must not be here: it stands beside metadata"
-	// +kubebuilder:validation:XValidation:rule="!('metric' in self)",message="metric must not be here: the object itself is the metric"
-	// +kubebuilder:validation:XValidation:rule="!('behavior' in self)",message="behavior must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!('cooldownPeriod' in self)",message="cooldownPeriod must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!('interval' in self)",message="interval must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!('minReplicaCount' in self)",message="minReplicaCount must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!('maxReplicaCount' in self)",message="maxReplicaCount must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!('fallback' in self)",message="fallback must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!('shadow' in self)",message="shadow must not be here: it stands in spec, beside triggers"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.endsWith('FromEnv'))",message="a key that ends in FromEnv must not be here: it names a variable of a workload's container, which only KEDA can read; put the value in a Secret and name it in secretRef"
+	// +kubebuilder:validation:XValidation:rule="!('source' in self)",message="source is not allowed in metadata: use the trigger's type"
+	// +kubebuilder:validation:XValidation:rule="!('type' in self)",message="type is not allowed in metadata: set it on the trigger"
+	// +kubebuilder:validation:XValidation:rule="!('metric' in self)",message="metric is not allowed in metadata: a StabilizedMetric cannot reference another one"
+	// +kubebuilder:validation:XValidation:rule="!('behavior' in self)",message="behavior is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!('cooldownPeriod' in self)",message="cooldownPeriod is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!('interval' in self)",message="interval is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!('minReplicaCount' in self)",message="minReplicaCount is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!('maxReplicaCount' in self)",message="maxReplicaCount is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!('fallback' in self)",message="fallback is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!('shadow' in self)",message="shadow is not allowed in metadata: set it in spec, next to triggers"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.endsWith('FromEnv'))",message="a key that ends in FromEnv is not allowed in metadata: put the value in a Secret and name it in secretRef"
 	Metadata map[string]string `json:"metadata,omitempty"`
-	// secretRef names a Secret of the same namespace whose credentials are added
-	// to the metadata under their own names, such as password. A key must not
-	// stand in both. Other entries are not used.
+	// secretRef names a Secret in the same namespace. Its credential keys, such as
+	// password, are added to the metadata. Other keys are ignored. Setting a key
+	// in both places is an error.
 	//
 	// +optional
 	SecretRef *SecretReference `json:"secretRef,omitempty"`
@@ -163,23 +159,21 @@ type SecretReference struct {
 	Name string `json:"name"`
 }
 
-// Fallback replaces the recommendation when triggers could not be read for
-// long.
+// Fallback sets the replica count to use while the triggers keep failing.
 type Fallback struct {
-	// after is for how many seconds reading must have failed, from 1 to 86400 (a
-	// day).
+	// after is how many seconds the triggers must fail before the fallback
+	// applies, from 1 to 86400 (one day).
 	//
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=86400
 	After int32 `json:"after"`
-	// replicas is the count to recommend then, from 0 to 1000000.
+	// replicas is the desired replicas during the fallback, from 0 to 1000000.
 	//
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=1000000
 	Replicas int32 `json:"replicas"`
-	// behavior says whether replicas only raises the present count
-	// (currentReplicasIfHigher, the default) or replaces it (static). The words
-	// are KEDA's.
+	// behavior selects whether the fallback can only scale up
+	// (currentReplicasIfHigher, the default) or also down (static), as in KEDA.
 	//
 	// +optional
 	// +kubebuilder:default=currentReplicasIfHigher

@@ -210,7 +210,7 @@ func (p *Policies) reconcile(ctx context.Context, name cache.ObjectName) result 
 	return refreshLater
 }
 
-var errPaused = errors.New("no Secret is asked for: the API server has just been too slow to give one")
+var errPaused = errors.New("paused Secret lookups after a slow API server failure; retrying shortly")
 
 // secretsOf reads an object's Secrets under one timeout. A slow failure pauses lookups for
 // twice as long as it took.

@@ -58,7 +58,7 @@ func TestMetricsThatAreNotServed(t *testing.T) {
 				}
 				started := time.Now()
 				_, err := p.Metric(t.Context(), "shop", "jobs")
-				clustertest.WantUnobserved(t, err, "StabilizedMetric shop/jobs", "the cluster does not serve them (is what defines them installed?)")
+				clustertest.WantUnobserved(t, err, "StabilizedMetric shop/jobs", "the cluster does not serve them (is the CRD installed?)")
 				if took := time.Since(started); took != 200*time.Millisecond {
 					t.Errorf("waited %s, want 200ms", took)
 				}

@@ -63,14 +63,14 @@ func (e missingSecretError) Error() string { return string(e) }
 // getSecret gets the entries of one Secret; they are not nil.
 func getSecret(ctx context.Context, client kubernetes.Interface, namespace, name string) (map[string][]byte, error) {
 	if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
-		return nil, missingSecretError(fmt.Sprintf("%q is not the name of a Secret: %s", name, strings.Join(problems, ", ")))
+		return nil, missingSecretError(fmt.Sprintf("%q is not a valid Secret name: %s", name, strings.Join(problems, ", ")))
 	}
 	secret, err := client.CoreV1().Secrets(namespace).Get(ctx, name, metav1.GetOptions{})
 	switch {
 	case apierrors.IsNotFound(err):
-		return nil, missingSecretError(fmt.Sprintf("there is no Secret %s/%s", namespace, name))
+		return nil, missingSecretError(fmt.Sprintf("Secret %s/%s not found", namespace, name))
 	case apierrors.IsForbidden(err):
-		return nil, missingSecretError(fmt.Sprintf("Secret %s/%s may not be read: grant Dashpot's service account get on secrets in %s", namespace, name, namespace))
+		return nil, missingSecretError(fmt.Sprintf("Secret %s/%s is forbidden: add %s to the chart value rbac.secretNamespaces", namespace, name, namespace))
 	case err != nil:
 		return nil, err
 	case secret.Data == nil:

@@ -130,11 +130,11 @@ func TestMissingOrForbiddenSecretInvalidatesThePolicy(t *testing.T) {
 		want         string
 	}{
 		{"there is none", "redis-auth", apierrors.NewNotFound(secretsResource, "redis-auth"),
-			"invalid policy: triggers[0].secretRef.name: there is no Secret shop/redis-auth"},
+			"invalid policy: triggers[0].secretRef.name: Secret shop/redis-auth not found"},
 		{"not allowed", "redis-auth", apierrors.NewForbidden(secretsResource, "redis-auth", errors.New("no")),
-			"invalid policy: triggers[0].secretRef.name: Secret shop/redis-auth may not be read: grant Dashpot's service account get on secrets in shop"},
-		{"no name of a Secret", "../other/redis", nil, `invalid policy: triggers[0].secretRef.name: "../other/redis" is not the name of a Secret: `},
-		{"an empty name", `""`, nil, `invalid policy: triggers[0].secretRef.name: "" is not the name of a Secret: `},
+			"invalid policy: triggers[0].secretRef.name: Secret shop/redis-auth is forbidden: add shop to the chart value rbac.secretNamespaces"},
+		{"no name of a Secret", "../other/redis", nil, `invalid policy: triggers[0].secretRef.name: "../other/redis" is not a valid Secret name: `},
+		{"an empty name", `""`, nil, `invalid policy: triggers[0].secretRef.name: "" is not a valid Secret name: `},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -278,7 +278,7 @@ triggers:
 `
 	synctest.Test(t, func(t *testing.T) {
 		_, p, _ := policiesOf(t, aMetric(t, "jobs", spec), secret("redis-auth", "password", "hunter2"))
-		const want = "invalid policy: triggers[1].secretRef.name: there is no Secret shop/missing; triggers[0].address: must be host:port"
+		const want = "invalid policy: triggers[1].secretRef.name: Secret shop/missing not found; triggers[0].address: must be host:port"
 		if got := get(t, p, "jobs").Policy.Invalid.Error(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -93,7 +93,7 @@ func inputsOf(m *stabilizedMetric, found secrets) inputs {
 			}
 		}
 		if _, given := t.Metadata["type"]; given && (t.Type == "cpu" || t.Type == "memory") { // t.Values overwrites this key
-			r.problems = append(r.problems, fmt.Sprintf("triggers[%d].metadata.type: no longer a key, in KEDA either; set metricType", i))
+			r.problems = append(r.problems, fmt.Sprintf("triggers[%d].metadata.type: removed in KEDA and not supported; use metricType", i))
 		}
 		r.triggers, r.secrets = append(r.triggers, t.Values()), append(r.secrets, entries)
 	}

@@ -82,8 +82,8 @@ func TestDigest(t *testing.T) {
 // stands under that name behind it.
 func TestFormerNameOfMetricType(t *testing.T) {
 	for name, test := range map[string]struct{ triggers, want string }{
-		"cpu":          {"{type: cpu, metadata: {type: AverageValue, value: '512'}}", "triggers[0].metadata.type: no longer a key, in KEDA either; set metricType"},
-		"memory":       {"{type: redis, metadata: {}}, {type: memory, metadata: {type: Utilization}}", "triggers[1].metadata.type: no longer a key, in KEDA either; set metricType"},
+		"cpu":          {"{type: cpu, metadata: {type: AverageValue, value: '512'}}", "triggers[0].metadata.type: removed in KEDA and not supported; use metricType"},
+		"memory":       {"{type: redis, metadata: {}}, {type: memory, metadata: {type: Utilization}}", "triggers[1].metadata.type: removed in KEDA and not supported; use metricType"},
 		"redis":        {"{type: redis, metadata: {type: AverageValue}}", ""},
 		"by its name":  {"{type: cpu, metadata: {metricType: AverageValue, value: 100m}}", ""},
 		"without both": {"{type: cpu, metadata: {value: '80'}}", ""},

@@ -27,7 +27,7 @@ const (
 const (
 	conditionReady     = "Ready"
 	reasonPolicyValid  = "PolicyValid"
-	messagePolicyValid = "the policy is followed"
+	messagePolicyValid = "the spec is valid"
 )
 
 // sameConditions compares conditions without their messages and times.

@@ -89,7 +89,7 @@ func wantEvents(t *testing.T, f clustertest.Server, want ...string) {
 var (
 	invalidMessage = "metric jobs: " + errBadList.Error()
 	heldEvent      = "Warning Held x1: metric jobs: held at 4 replicas: " + errTimeout.Error()
-	resumedEvent   = "Normal Resumed x1: metric jobs: the policy is followed again"
+	resumedEvent   = "Normal Resumed x1: metric jobs: scaling has resumed"
 )
 
 // A story of one metric, told one decision every minute, by one replica.

@@ -89,7 +89,7 @@ func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", ";
 // event is the type, reason and message of a notice.
 func (n notice) event(metric string) (kind, reason, message string) {
 	if n.healthy() {
-		return corev1.EventTypeNormal, reasonResumed, "metric " + metric + ": the policy is followed again"
+		return corev1.EventTypeNormal, reasonResumed, "metric " + metric + ": scaling has resumed"
 	}
 	return corev1.EventTypeWarning, n.reason, truncate("metric "+metric+": "+n.text, maxMessage)
 }
