@@ -64,10 +64,10 @@ func newKitchen(t *testing.T, run bool) *kitchen {
 	lists := map[schema.GroupVersionResource]string{podMetrics: "PodMetricsList"}
 	k := &kitchen{kube: f.Kube, dynamic: dynamicfake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), lists)}
 	k.dynamic.PrependReactor("list", "pods", k.metrics)
-	k.Kube.Resources = []*metav1.APIResourceList{{GroupVersion: "dashpot.test/v1", APIResources: []metav1.APIResource{
+	k.kube.Resources = []*metav1.APIResourceList{{GroupVersion: "dashpot.test/v1", APIResources: []metav1.APIResource{
 		{Name: "fleets", SingularName: "fleet", Namespaced: true, Kind: "Fleet"},
 	}}}
-	k.Pods = NewPods(Clients{Kubernetes: k.Kube, Dynamic: k.dynamic}, start(t, f), PodsOptions{})
+	k.Pods = NewPods(Clients{Kubernetes: k.kube, Dynamic: k.dynamic}, start(t, f), PodsOptions{})
 	if run {
 		clustertest.Run(t, k.Run)
 	}
@@ -200,7 +200,7 @@ func TestPodsNotSeen(t *testing.T) {
 // lists counts how often pods were listed, by namespace.
 func (k *kitchen) lists() map[string]int {
 	counts := map[string]int{}
-	for _, action := range k.Kube.Actions() {
+	for _, action := range k.kube.Actions() {
 		if action.Matches("list", "pods") {
 			counts[action.GetNamespace()]++
 		}
@@ -240,7 +240,7 @@ func TestNamespacesInUse(t *testing.T) {
 		if _, watched := k.namespaces["bank"]; watched || len(k.namespaces) != 1 {
 			t.Errorf("watched are %v, want shop alone", slices.Collect(maps.Keys(k.namespaces)))
 		}
-		if err := k.Kube.Tracker().Add(labelled("shop", "e", map[string]string{"app": "worker"})); err != nil {
+		if err := k.kube.Tracker().Add(labelled("shop", "e", map[string]string{"app": "worker"})); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
