@@ -124,9 +124,9 @@ func TestProblems(t *testing.T) {
 		{"min above max", jobs(values{"behavior": "{}", "minReplicaCount": "9", "maxReplicaCount": "8"}), []string{"minReplicaCount 9: must not be above maxReplicaCount 8"}},
 		{"max zero", jobs(values{"behavior": "{}", "maxReplicaCount": "0"}), []string{`maxReplicaCount "0": must be a whole number from 1 to 1000000`}},
 		{"size", jobs(values{"listName": strings.Repeat("x", 64<<10), "listLenght": "9"}), []string{"metadata has 65608 bytes in keys and values, at most 65536 are allowed"}},
-		{"C26: a quantity", jobs(values{"listLength": "70000m"}), []string{`listLength "70000m": must be a number from 0.001 to 10000000000 (not a quantity; write 70)`}},
-		{"C26: a quantity for the activation", jobs(values{"activationListLength": "500m"}), []string{`activationListLength "500m": must be a number of at least 0 (not a quantity; write 0.5)`}},
-		{"C26: a quantity for the activation of a stream", orders(values{"activationLagCount": "1k"}), []string{`activationLagCount "1k": must be a number of at least 0 (not a quantity; write 1000)`}},
+		{"C26: a quantity", jobs(values{"listLength": "70000m"}), []string{`listLength "70000m": must be a number from 0.001 to 10000000000 (unit suffixes are not supported; write 70)`}},
+		{"C26: a quantity for the activation", jobs(values{"activationListLength": "500m"}), []string{`activationListLength "500m": must be a number of at least 0 (unit suffixes are not supported; write 0.5)`}},
+		{"C26: a quantity for the activation of a stream", orders(values{"activationLagCount": "1k"}), []string{`activationLagCount "1k": must be a number of at least 0 (unit suffixes are not supported; write 1000)`}},
 		{"interval", jobs(values{"interval": "500ms"}), []string{`interval "500ms": must be seconds, or a duration such as 90s, from 1 to 300 s`}},
 		{"cooldown", jobs(values{"behavior": "{}", "cooldownPeriod": "-5"}), []string{`cooldownPeriod "-5": must be seconds, or a duration such as 90s, from 0 to 2592000 s`}},
 		{"metric name", jobs(values{"metricName": "a\tb"}), []string{`metricName "a\tb": must be a name without control characters (each of / . : % ( ) becomes a dash)`}},
@@ -169,10 +169,10 @@ func TestWarnings(t *testing.T) {
 		{"cooldown stabilised", jobs(values{"cooldownPeriod": "60", "behavior": "{}"}), nil},
 		{"polling stabilised", jobs(values{"pollingInterval": "60", "behavior": "{}"}), []string{"pollingInterval: " + alone}},
 		{"shadow alone", jobs(values{"shadow": "true"}), []string{"shadow: does nothing without behavior"}},
-		{"TLS of the wrong connection", jobs(values{"enableTLS": "true"}), []string{"enableTLS: is about the connection from KEDA to Dashpot; for the one to Redis set source.enableTLS"}},
+		{"TLS of the wrong connection", jobs(values{"enableTLS": "true"}), []string{"enableTLS: applies to the connection from KEDA to Dashpot; for the connection to Redis set source.enableTLS"}},
 		{"TLS of both", jobs(values{"enableTLS": "true", "source.enableTLS": "false"}), nil},
 		{"KEDA's own", jobs(values{"unsafeSsl": "true", "caCert": "x", "tlsClientCert": "x", "tlsClientKey": "x"}), nil},
-		{"streams", orders(values{"lagCount": "3"}), []string{"lagCount: not used: without consumerGroup, streamLength decides"}},
+		{"streams", orders(values{"lagCount": "3"}), []string{"lagCount: not used: without consumerGroup, streamLength is the target"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -19,19 +19,19 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - description: 'What is read: the type of the first trigger'
+    - description: The type of the first trigger
       jsonPath: .spec.triggers[*].type
       name: Trigger
       type: string
-    - description: The value of the trigger that decided
+    - description: The metric value of the trigger that needs the most replicas
       jsonPath: .status.lastDecision.reading
       name: Reading
       type: string
-    - description: The count that was decided
+    - description: Desired replicas
       jsonPath: .status.lastDecision.replicas
       name: Replicas
       type: integer
-    - description: Whether the workload is to be awake
+    - description: Whether the workload should have at least one replica
       jsonPath: .status.lastDecision.active
       name: Active
       type: boolean
@@ -51,12 +51,12 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          StabilizedMetric is a metric that a HorizontalPodAutoscaler of its namespace
-          reads by its name, as spec.metrics[].external.metric.name. Its value is the
-          number of replicas that was decided from its triggers, times the
-          averageValue of that HorizontalPodAutoscaler; without behavior it is the
-          reading. A KEDA trigger of type external or external-push follows it with
-          the metadata "metric: NAME".
+          StabilizedMetric defines an external metric. A HorizontalPodAutoscaler (HPA)
+          in the same namespace references it by name in
+          spec.metrics[].external.metric.name. With behavior, its value is the desired
+          replicas times the HPA's averageValue. Without behavior, it is the trigger's
+          metric value. A KEDA trigger of type external or external-push references it
+          with the metadata "metric: NAME".
         properties:
           apiVersion:
             description: |-
@@ -76,24 +76,23 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says what is read, and how the number of replicas follows
-              from it.
+            description: spec defines the triggers and the scaling behavior.
             properties:
               behavior:
                 description: |-
-                  behavior are windows, rate policies and tolerances as a
-                  HorizontalPodAutoscaler's spec.behavior has them, kept by Dashpot across
-                  restarts. {} means the defaults of all. Without it the
-                  HorizontalPodAutoscaler's own behavior applies to the readings, which are
-                  then passed on as they are. With it the HorizontalPodAutoscaler's own has to
-                  be transparent: stabilizationWindowSeconds 0, tolerance "0" and one policy
-                  Pods 100000 per 1 second, both in scaleUp and in scaleDown.
+                  behavior sets stabilization windows, scaling policies and tolerances, in the
+                  format of an HPA's spec.behavior. Dashpot applies them and keeps their state
+                  across restarts. {} selects all defaults. If absent, metric values pass
+                  through and the HPA's own behavior applies. If set, turn off the HPA's own
+                  in both scaleUp and scaleDown: stabilizationWindowSeconds 0, one policy of
+                  100000 Pods per 1 second and, if the cluster supports the field, tolerance
+                  "0".
                 properties:
                   scaleDown:
                     default: {}
                     description: |-
-                      scaleDown says how the workload may shrink. By default it goes to the
-                      highest count that was recommended in the last 300 seconds at once.
+                      scaleDown has the rules for scaling down. By default the workload scales to
+                      the highest recommendation of the last 300 seconds, with no rate limit.
                     properties:
                       policies:
                         default:
@@ -101,8 +100,8 @@ spec:
                           type: Percent
                           value: 100
                         description: |-
-                          policies say how fast the count may shrink, from 1 to 16 of them. By default
-                          100 percent in 15 seconds.
+                          policies lists from 1 to 16 limits on the scale-down rate. Defaults to 100
+                          percent every 15 seconds.
                         items:
                           description: RatePolicy limits the change in a period.
                           properties:
@@ -115,16 +114,15 @@ spec:
                               type: integer
                             type:
                               description: |-
-                                type is the unit of value: Pods, or Percent of the count at the period's
-                                start.
+                                type is the unit of value: Pods, or Percent of the replicas at the start of
+                                the period.
                               enum:
                               - Pods
                               - Percent
                               type: string
                             value:
-                              description: |-
-                                value is by how many pods or percent the count may change per period, from 1
-                                to 1000000.
+                              description: value is the largest change per period,
+                                from 1 to 1000000.
                               format: int32
                               maximum: 1000000
                               minimum: 1
@@ -141,9 +139,9 @@ spec:
                       selectPolicy:
                         default: Max
                         description: |-
-                          selectPolicy says which of several policies decides: the one that allows the
-                          largest change (Max, the default), the smallest (Min), or no change at all
-                          (Disabled).
+                          selectPolicy selects the scaling policy that allows the largest change (Max,
+                          the default) or the smallest (Min). Disabled turns off scaling in this
+                          direction.
                         enum:
                         - Max
                         - Min
@@ -152,8 +150,8 @@ spec:
                       stabilizationWindowSeconds:
                         default: 300
                         description: |-
-                          stabilizationWindowSeconds is for how many seconds the highest
-                          recommendation holds the count, from 0 to 3600; 300 by default.
+                          stabilizationWindowSeconds is how many seconds of past recommendations are
+                          considered, from 0 to 3600. The highest is used. Defaults to 300.
                         format: int32
                         maximum: 3600
                         minimum: 0
@@ -164,9 +162,9 @@ spec:
                         - type: string
                         default: "0.1"
                         description: |-
-                          tolerance is how far below the target the reading may be before anything
-                          happens: a fraction from 0 to 1000000 as a quoted number, such as "0.1" or
-                          100m for ten percent, which is the default.
+                          tolerance is the fraction by which the metric value may fall below the
+                          target without scaling down: a quoted number or quantity from 0 to 1000000.
+                          Defaults to "0.1" (10 percent).
                         maxLength: 32
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -179,8 +177,9 @@ spec:
                   scaleUp:
                     default: {}
                     description: |-
-                      scaleUp says how the workload may grow. By default it doubles or grows by 4
-                      pods in 15 seconds, whichever is more, without a window.
+                      scaleUp has the rules for scaling up. By default the workload doubles or
+                      adds 4 pods every 15 seconds, whichever is more, with no stabilization
+                      window.
                     properties:
                       policies:
                         default:
@@ -191,8 +190,8 @@ spec:
                           type: Percent
                           value: 100
                         description: |-
-                          policies say how fast the count may grow, from 1 to 16 of them. By default 4
-                          pods or 100 percent in 15 seconds.
+                          policies lists from 1 to 16 limits on the scale-up rate. Defaults to 4 pods
+                          or 100 percent every 15 seconds.
                         items:
                           description: RatePolicy limits the change in a period.
                           properties:
@@ -205,16 +204,15 @@ spec:
                               type: integer
                             type:
                               description: |-
-                                type is the unit of value: Pods, or Percent of the count at the period's
-                                start.
+                                type is the unit of value: Pods, or Percent of the replicas at the start of
+                                the period.
                               enum:
                               - Pods
                               - Percent
                               type: string
                             value:
-                              description: |-
-                                value is by how many pods or percent the count may change per period, from 1
-                                to 1000000.
+                              description: value is the largest change per period,
+                                from 1 to 1000000.
                               format: int32
                               maximum: 1000000
                               minimum: 1
@@ -231,9 +229,9 @@ spec:
                       selectPolicy:
                         default: Max
                         description: |-
-                          selectPolicy says which of several policies decides: the one that allows the
-                          largest change (Max, the default), the smallest (Min), or no change at all
-                          (Disabled).
+                          selectPolicy selects the scaling policy that allows the largest change (Max,
+                          the default) or the smallest (Min). Disabled turns off scaling in this
+                          direction.
                         enum:
                         - Max
                         - Min
@@ -242,8 +240,8 @@ spec:
                       stabilizationWindowSeconds:
                         default: 0
                         description: |-
-                          stabilizationWindowSeconds is for how many seconds the lowest recommendation
-                          holds the count, from 0 to 3600; 0 by default.
+                          stabilizationWindowSeconds is how many seconds of past recommendations are
+                          considered, from 0 to 3600. The lowest is used. Defaults to 0.
                         format: int32
                         maximum: 3600
                         minimum: 0
@@ -254,9 +252,9 @@ spec:
                         - type: string
                         default: "0.1"
                         description: |-
-                          tolerance is how far above the target the reading may be before anything
-                          happens: a fraction from 0 to 1000000 as a quoted number, such as "0.1" or
-                          100m for ten percent, which is the default.
+                          tolerance is the fraction by which the metric value may exceed the target
+                          without scaling up: a quoted number or quantity from 0 to 1000000. Defaults
+                          to "0.1" (10 percent).
                         maxLength: 32
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -270,23 +268,22 @@ spec:
               cooldownPeriod:
                 default: 300
                 description: |-
-                  cooldownPeriod is how many seconds after the last active reading the
-                  workload is kept awake, from 0 to 2592000 (30 days); 300 by default. It has
-                  an effect only with behavior, and where the HorizontalPodAutoscaler's
-                  minReplicas is 0.
+                  cooldownPeriod is how many seconds to wait after a trigger was last active
+                  before scaling to zero, from 0 to 2592000 (30 days). Defaults to 300.
+                  Requires behavior and an HPA with minReplicas 0.
                 format: int32
                 maximum: 2592000
                 minimum: 0
                 type: integer
               fallback:
                 description: |-
-                  fallback is what to recommend once the triggers could not be read for long.
-                  Without it the present count is held for as long as that lasts.
+                  fallback sets the replica count to use while the triggers keep failing. If
+                  absent, the current replicas are held.
                 properties:
                   after:
                     description: |-
-                      after is for how many seconds reading must have failed, from 1 to 86400 (a
-                      day).
+                      after is how many seconds the triggers must fail before the fallback
+                      applies, from 1 to 86400 (one day).
                     format: int32
                     maximum: 86400
                     minimum: 1
@@ -294,16 +291,15 @@ spec:
                   behavior:
                     default: currentReplicasIfHigher
                     description: |-
-                      behavior says whether replicas only raises the present count
-                      (currentReplicasIfHigher, the default) or replaces it (static). The words
-                      are KEDA's.
+                      behavior selects whether the fallback can only scale up
+                      (currentReplicasIfHigher, the default) or also down (static), as in KEDA.
                     enum:
                     - currentReplicasIfHigher
                     - static
                     type: string
                   replicas:
-                    description: replicas is the count to recommend then, from 0 to
-                      1000000.
+                    description: replicas is the desired replicas during the fallback,
+                      from 0 to 1000000.
                     format: int32
                     maximum: 1000000
                     minimum: 0
@@ -314,27 +310,25 @@ spec:
                 type: object
               interval:
                 description: |-
-                  interval is how many seconds old a reading may be before the trigger is read
-                  again, from 1 to 300. It is what KEDA calls pollingInterval. By default it
-                  is the trigger type's own: 5 for Redis, 15 for Prometheus, the longest if
-                  there are several.
+                  interval is how many seconds a metric value is cached, from 1 to 300, like
+                  KEDA's pollingInterval. Defaults to 5 for Redis and 15 for Prometheus. With
+                  several triggers, the longest default applies.
                 format: int32
                 maximum: 300
                 minimum: 1
                 type: integer
               maxReplicaCount:
                 description: |-
-                  maxReplicaCount narrows the HorizontalPodAutoscaler's maxReplicas, from 1 to
-                  1000000 replicas. It has an effect only with behavior.
+                  maxReplicaCount lowers the HPA's maxReplicas, from 1 to 1000000. Requires
+                  behavior.
                 format: int32
                 maximum: 1000000
                 minimum: 1
                 type: integer
               minReplicaCount:
                 description: |-
-                  minReplicaCount narrows the HorizontalPodAutoscaler's minReplicas, from 0 to
-                  1000000 replicas. It must not be above maxReplicaCount, and has an effect
-                  only with behavior.
+                  minReplicaCount raises the HPA's minReplicas, from 0 to 1000000. It must not
+                  exceed maxReplicaCount. Requires behavior.
                 format: int32
                 maximum: 1000000
                 minimum: 0
@@ -342,64 +336,63 @@ spec:
               shadow:
                 default: false
                 description: |-
-                  shadow decides by behavior and reports it in the status, but sends what
-                  would be sent without behavior: a rehearsal. false by default.
+                  shadow enables a dry run: the status reports what behavior would decide, but
+                  the metric value passes through unchanged. Defaults to false.
                 type: boolean
               triggers:
                 description: |-
-                  triggers are what is read, from 1 to 16 of them. The one that asks for the
-                  most replicas decides.
+                  triggers lists from 1 to 16 metric sources. The trigger that needs the most
+                  replicas is the desired replicas during the fallback, from 0 to 1000000.
                 items:
-                  description: Trigger is one number to read.
+                  description: Trigger is one metric source.
                   properties:
                     metadata:
                       additionalProperties:
                         type: string
                       description: |-
-                        metadata has the keys that KEDA's scaler of that type has, such as listName
-                        or query. All values are texts, so quote numbers: listLength: "5". As in
-                        KEDA, an empty value is as good as none.
+                        metadata takes the same keys as KEDA's scaler of this type, such as listName
+                        or query. Values are strings, so quote numbers: listLength: "5". An empty
+                        value counts as absent.
                       maxProperties: 64
                       type: object
                       x-kubernetes-validations:
-                      - message: 'source must not be here: type says what to read'
+                      - message: 'source is not allowed in metadata: use the trigger''s
+                          type'
                         rule: '!(''source'' in self)'
-                      - message: 'type must not be here: it stands beside metadata'
+                      - message: 'type is not allowed in metadata: set it on the trigger'
                         rule: '!(''type'' in self)'
-                      - message: 'metric must not be here: the object itself is the
-                          metric'
+                      - message: 'metric is not allowed in metadata: a StabilizedMetric
+                          cannot reference another one'
                         rule: '!(''metric'' in self)'
-                      - message: 'behavior must not be here: it stands in spec, beside
-                          triggers'
+                      - message: 'behavior is not allowed in metadata: set it in spec,
+                          next to triggers'
                         rule: '!(''behavior'' in self)'
-                      - message: 'cooldownPeriod must not be here: it stands in spec,
-                          beside triggers'
+                      - message: 'cooldownPeriod is not allowed in metadata: set it
+                          in spec, next to triggers'
                         rule: '!(''cooldownPeriod'' in self)'
-                      - message: 'interval must not be here: it stands in spec, beside
-                          triggers'
+                      - message: 'interval is not allowed in metadata: set it in spec,
+                          next to triggers'
                         rule: '!(''interval'' in self)'
-                      - message: 'minReplicaCount must not be here: it stands in spec,
-                          beside triggers'
+                      - message: 'minReplicaCount is not allowed in metadata: set
+                          it in spec, next to triggers'
                         rule: '!(''minReplicaCount'' in self)'
-                      - message: 'maxReplicaCount must not be here: it stands in spec,
-                          beside triggers'
+                      - message: 'maxReplicaCount is not allowed in metadata: set
+                          it in spec, next to triggers'
                         rule: '!(''maxReplicaCount'' in self)'
-                      - message: 'fallback must not be here: it stands in spec, beside
-                          triggers'
+                      - message: 'fallback is not allowed in metadata: set it in spec,
+                          next to triggers'
                         rule: '!(''fallback'' in self)'
-                      - message: 'shadow must not be here: it stands in spec, beside
-                          triggers'
+                      - message: 'shadow is not allowed in metadata: set it in spec,
+                          next to triggers'
                         rule: '!(''shadow'' in self)'
-                      - message: 'a key that ends in FromEnv must not be here: it
-                          names a variable of a workload''s container, which only
-                          KEDA can read; put the value in a Secret and name it in
-                          secretRef'
+                      - message: 'a key that ends in FromEnv is not allowed in metadata:
+                          put the value in a Secret and name it in secretRef'
                         rule: '!self.exists(k, k.endsWith(''FromEnv''))'
                     secretRef:
                       description: |-
-                        secretRef names a Secret of the same namespace whose credentials are added
-                        to the metadata under their own names, such as password. A key must not
-                        stand in both. Other entries are not used.
+                        secretRef names a Secret in the same namespace. Its credential keys, such as
+                        password, are added to the metadata. Other keys are ignored. Setting a key
+                        in both places is an error.
                       properties:
                         name:
                           description: name is the Secret's name.
@@ -411,9 +404,8 @@ spec:
                       type: object
                     type:
                       description: |-
-                        type is the type that the trigger has in KEDA, such as redis, redis-streams
-                        or prometheus. One that this release does not know is reported in the
-                        status.
+                        type is the KEDA trigger type, such as redis, redis-streams or prometheus.
+                        An unsupported type is reported in the status.
                       maxLength: 63
                       minLength: 1
                       type: string
@@ -436,14 +428,13 @@ spec:
                 <= self.maxReplicaCount'
           status:
             description: |-
-              status is what was last decided, and what keeps the metric from working. It
-              is written by Dashpot's adapter.
+              status reports the last decision and any problems. Dashpot's metrics adapter
+              writes it.
             properties:
               conditions:
                 description: |-
-                  conditions are the findings of the last decision, with the types and reasons
-                  of a HorizontalPodAutoscaler's where it has them: ScalingActive,
-                  AbleToScale, ScalingLimited.
+                  conditions describe the last decision. ScalingActive, AbleToScale and
+                  ScalingLimited have the same meaning as on a HorizontalPodAutoscaler.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -503,37 +494,41 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               lastDecision:
-                description: lastDecision is what was last decided.
+                description: lastDecision summarizes the most recent scaling decision.
                 properties:
                   active:
-                    description: active says whether the workload is to be awake.
+                    description: active is true if the workload should have at least
+                      one replica.
                     type: boolean
                   currentReplicas:
-                    description: currentReplicas is the count that the workload ran.
+                    description: currentReplicas is the workload's replica count before
+                      the decision.
                     format: int32
                     type: integer
                   horizontalPodAutoscaler:
-                    description: horizontalPodAutoscaler is the name of the one that
-                      reads the metric.
+                    description: horizontalPodAutoscaler is the name of the HPA that
+                      uses the metric.
                     type: string
                   reading:
-                    description: reading is the value of the trigger that decided.
+                    description: reading is the metric value of the trigger that needs
+                      the most replicas.
                     type: string
                   recommendedReplicas:
-                    description: recommendedReplicas is what the formula gives, before
-                      windows and limits.
+                    description: |-
+                      recommendedReplicas is the replica count before stabilization windows,
+                      scaling policies and bounds are applied.
                     format: int32
                     type: integer
                   replicas:
-                    description: replicas is the decided count.
+                    description: replicas is the desired replica count.
                     format: int32
                     type: integer
                   time:
-                    description: time is when it was made.
+                    description: time is when the decision was made.
                     format: date-time
                     type: string
                   value:
-                    description: value is the metric's value as it is served.
+                    description: value is the external metric value that the HPA receives.
                     type: string
                   why:
                     description: why is the decision's reason in one sentence.
@@ -544,7 +539,7 @@ spec:
                 type: object
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
-                  the status is about.
+                  this status describes.
                 format: int64
                 type: integer
             type: object
@@ -552,8 +547,8 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'a metric cannot be called status or finalize: Kubernetes takes
-            namespaces/NAMESPACE/status for a part of the namespace'
+        - message: 'a metric cannot be called status or finalize: Kubernetes reserves
+            these names for namespace subresources'
           rule: '!(self.metadata.name in [''status'', ''finalize''])'
     served: true
     storage: true
