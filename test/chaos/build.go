@@ -5,121 +5,113 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 )
 
-// clockVariable gives a program of the kind wrongClock a wall clock that is wrong by so
-// many seconds.
-const clockVariable = "CHAOS_CLOCK"
-
-// programs are the paths of what is run.
+// programs are the paths of the binaries under test.
 type programs struct {
 	scaler, adapter string
-	// newScaler and newAdapter write records of the next layout, and read the present one.
+	// newScaler and newAdapter write the next record version, and read the current one.
 	newScaler, newAdapter string
-	// wrongClock is the scaler with a wall clock that can be wrong.
+	// wrongClock is a scaler whose wall clock is offset by clockSetting.
 	wrongClock string
 }
 
-// The variants of programs that some faults need.
+// The variants of the binaries that some faults need.
 const (
 	nextLayout = "next"
 	faultClock = "clock"
 )
 
-// build compiles the programs, with the variants that are needed, into a directory. The
-// variants are made by go build's overlays: the checkout is not touched. The one of the
-// wall clock changes the standard library, so that all is compiled anew: ten minutes on
-// two cores, once.
-func build(ctx context.Context, dir string, variants map[string]bool) (programs, error) {
-	p := programs{}
-	err := errors.Join(
-		compile(ctx, dir, &p.scaler, "scaler", ""),
-		compile(ctx, dir, &p.adapter, "adapter", ""))
-	if variants[nextLayout] && err == nil {
-		var list string
-		if list, err = overlay(dir, nextLayout, "pkg/scaling/record.go", "const RecordVersion = 1\n", "const RecordVersion = 2\n"); err == nil {
-			err = errors.Join(
-				compile(ctx, dir, &p.newScaler, "scaler", list),
-				compile(ctx, dir, &p.newAdapter, "adapter", list))
+// build compiles the binaries and the requested variants into dir.
+func build(ctx context.Context, dir string, variants map[string]bool) (p programs, err error) {
+	compile := func(program, variant string) string {
+		if err != nil || variant != "" && !variants[variant] {
+			return ""
 		}
-	}
-	if variants[faultClock] && err == nil {
-		var list string
-		if list, err = overlayClock(ctx, dir); err == nil {
-			err = compile(ctx, dir, &p.wrongClock, "scaler", list)
+		path, replace := filepath.Join(dir, program+variant), ""
+		if variant != "" {
+			if replace, err = overlay(dir, variant); err != nil {
+				return ""
+			}
 		}
+		cmd := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-overlay", replace, "-o", path, "./cmd/"+program)
+		if out, failure := cmd.CombinedOutput(); failure != nil {
+			err = fmt.Errorf("build %s: %w\n%s", path, failure, out)
+		}
+		return path
 	}
+	p.scaler, p.adapter = compile("scaler", ""), compile("adapter", "")
+	p.newScaler, p.newAdapter = compile("scaler", nextLayout), compile("adapter", nextLayout)
+	p.wrongClock = compile("scaler", faultClock)
 	return p, err
 }
 
-// compile builds a command, with an overlay if it is not empty, and sets its path.
-func compile(ctx context.Context, dir string, path *string, program, overlay string) error {
-	*path = filepath.Join(dir, program)
-	if overlay != "" {
-		*path += "-" + strings.TrimSuffix(filepath.Base(overlay), ".json")
-	}
-	args := []string{"build", "-o", *path, "-overlay", overlay}
-	out, err := exec.CommandContext(ctx, "go", append(args, "github.com/dashpot-project/dashpot/cmd/"+program)...).CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("build %s: %w\n%s", *path, err, out)
-	}
-	return nil
-}
+var (
+	recordVersion = regexp.MustCompile(`\bRecordVersion = \d+`)
+	clockCall     = regexp.MustCompile(`\btime\.(Now|Since|Until)\b`)
+	packageClause = regexp.MustCompile(`(?m)^package \w+`)
+)
 
-// overlayClock is the overlay of a standard library with a wrong wall clock.
-func overlayClock(ctx context.Context, dir string) (string, error) {
-	root, err := exec.CommandContext(ctx, "go", "env", "GOROOT").Output()
-	if err != nil {
-		return "", fmt.Errorf("find Go: %w", err)
+// overlay writes the edited source files of a variant, and returns the argument for go build -overlay.
+func overlay(dir, variant string) (string, error) {
+	replace := map[string]string{}
+	write := func(path, text string) error {
+		replace[path] = filepath.Join(dir, variant+"-"+strings.ReplaceAll(path, "/", "-"))
+		return os.WriteFile(replace[path], []byte(text), 0o600)
 	}
-	const now = "\tsec, nsec, mono := runtimeNow()\n"
-	const local = "\tif mono == 0 {\n\t\treturn Time{uint64(nsec), sec + unixToInternal, Local}"
-	return overlay(dir, faultClock, filepath.Join(strings.TrimSpace(string(root)), "src", "time", "time.go"),
-		"import (\n", "import (\n\t\"syscall\"\n",
-		now+local, now+"\tsec += wrongBy\n"+local,
-		"\nfunc unixTime(", `
-// wrongBy is by how many seconds the wall clock of this program is wrong.
-var wrongBy = func() int64 {
-	text, _ := syscall.Getenv("`+clockVariable+`")
-	seconds, _ := atoi(text)
-	return int64(seconds)
-}()
-
-func unixTime(`)
-}
-
-// overlay writes a changed copy of a file, and returns the path of go build's overlay.
-// edits are pairs of a text that is in the file once and what takes its place.
-func overlay(dir, name, path string, edits ...string) (string, error) {
-	path, err := filepath.Abs(path)
-	if err != nil {
-		return "", err
-	}
-	content, err := os.ReadFile(path)
-	if err != nil {
-		return "", fmt.Errorf("make a variant: %w", err)
-	}
-	text := string(content)
-	for i := 0; i < len(edits); i += 2 {
-		if strings.Count(text, edits[i]) != 1 {
-			return "", fmt.Errorf("make a variant of %s: it has not once %q", path, edits[i])
+	edit := func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+			return err
 		}
-		text = strings.Replace(text, edits[i], edits[i+1], 1)
+		content, err := os.ReadFile(path)
+		switch text := string(content); {
+		case variant == nextLayout && recordVersion.MatchString(text):
+			return write(path, recordVersion.ReplaceAllString(text, "$0 + 1"))
+		case variant == faultClock && clockCall.MatchString(text) && strings.Contains(text, `"time"`+"\n"):
+			return errors.Join(
+				write(path, clockCall.ReplaceAllString(text, "skewed$1")+"var _ time.Time\n"),
+				write(filepath.Join(filepath.Dir(path), "skewed.go"), packageClause.FindString(text)+skewedClock))
+		}
+		return err
 	}
-	changed, list := filepath.Join(dir, name+".go"), filepath.Join(dir, name+".json")
-	replace, err := json.Marshal(map[string]any{"Replace": map[string]string{path: changed}})
-	if err != nil {
+	if err := errors.Join(filepath.WalkDir("cmd", edit), filepath.WalkDir("internal", edit), filepath.WalkDir("pkg", edit)); err != nil {
 		return "", err
 	}
-	return list, errors.Join(os.WriteFile(changed, []byte(text), 0o600), os.WriteFile(list, replace, 0o600))
+	if len(replace) == 0 {
+		return "", fmt.Errorf("variant %q changes no source file; update its pattern in test/chaos/build.go", variant)
+	}
+	list, err := json.Marshal(map[string]any{"Replace": replace})
+	path := filepath.Join(dir, variant+".json")
+	return path, errors.Join(err, os.WriteFile(path, list, 0o600))
 }
 
-// clockSetting is the environment of a program whose wall clock is wrong by so much.
-func clockSetting(by time.Duration) string {
-	return fmt.Sprintf("%s=%d", clockVariable, int(by.Seconds()))
+// skewedClock replaces the clock in Dashpot's own packages; editing package time would recompile
+// every dependency. Time.Add would also move the monotonic reading, which a wrong wall clock does not.
+const skewedClock = `
+import ("os"; "time"; "unsafe")
+
+var skewedBy, _ = time.ParseDuration(os.Getenv("CHAOS_CLOCK"))
+
+func skewedNow() time.Time {
+	now := time.Now()
+	t := now.Add(skewedBy)
+	(*[2]int64)(unsafe.Pointer(&t))[1] -= int64(skewedBy)
+	if t.Sub(now) != 0 || t.Round(0).Sub(now) != skewedBy {
+		panic("the layout of time.Time changed; update test/chaos/build.go")
+	}
+	return t
 }
+
+func skewedSince(t time.Time) time.Duration { return skewedNow().Sub(t) }
+func skewedUntil(t time.Time) time.Duration { return t.Sub(skewedNow()) }
+`
+
+// clockSetting is the environment variable that offsets the wall clock of programs.wrongClock.
+func clockSetting(by time.Duration) string { return "CHAOS_CLOCK=" + by.String() }

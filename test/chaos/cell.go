@@ -14,9 +14,9 @@ import (
 
 // cell is one experiment: a fault in a set-up, with the script of a seed.
 type cell struct {
-	Fault string `json:"fault"`
-	Setup string `json:"setup"`
-	Seed  uint64 `json:"seed"`
+	Fault string
+	Setup string
+	Seed  uint64
 }
 
 func (c cell) String() string { return fmt.Sprintf("%s, %s, seed %d", c.Fault, c.Setup, c.Seed) }
@@ -31,7 +31,7 @@ func (c cell) run(ctx context.Context, s *stage, f fault) (result, error) {
 	if f.early {
 		load = load.early()
 	}
-	w, err := newWorld(ctx, s, c.Setup, load)
+	w, err := newWorld(ctx, s, c, load)
 	if err != nil {
 		return result{}, err
 	}
@@ -50,7 +50,7 @@ func (c cell) run(ctx context.Context, s *stage, f fault) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	return c.sentence(w, p, f, healed, length)
+	return check(w, p, f, healed, length)
 }
 
 // players are those who ask.
@@ -111,10 +111,11 @@ func (p *players) close() {
 
 // awaitFirst waits until everybody answers, and forgets what was answered.
 func (p *players) awaitFirst(ctx context.Context) error {
-	deadline := time.Now().Add(startLimit)
+	ctx, cancel := context.WithTimeout(ctx, startLimit)
+	defer cancel()
 	specs, err := p.keda.scaler.GetMetricSpec(ctx, p.keda.object, grpc.WaitForReady(true))
 	if err != nil {
-		return fmt.Errorf("the first answer: %w", err)
+		return fmt.Errorf("first GetMetricSpec call: %w", err)
 	}
 	p.keda.metric = specs.GetMetricSpecs()[0].GetMetricName()
 	for {
@@ -124,8 +125,8 @@ func (p *players) awaitFirst(ctx context.Context) error {
 			p.keda.answers, p.keda.errors = nil, 0
 			return nil
 		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("not everybody answers: %s; %w", p.keda.lastError, errors.Join(err))
+		if ctx.Err() != nil {
+			return fmt.Errorf("a scaler or the adapter does not respond: %s; %w", p.keda.lastError, errors.Join(err))
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -165,7 +166,7 @@ func (w *world) disturb(ctx context.Context, f fault) (healed time.Duration, err
 		return 0, err
 	}
 	if err := heal(ctx); err != nil {
-		return 0, fmt.Errorf("heal %s: %w", f.name, err)
+		return 0, fmt.Errorf("undo %s: %w", f.name, err)
 	}
 	return w.now(), nil
 }
@@ -190,13 +191,13 @@ func (w *world) writer(deployment string, written *moves) func(context.Context, 
 	}
 }
 
-// sentence compares what was answered with the reference.
-func (c cell) sentence(w *world, p *players, f fault, healed, length time.Duration) (result, error) {
+// check compares the responses with the reference.
+func check(w *world, p *players, f fault, healed, length time.Duration) (result, error) {
 	parsed, err := parse(metadata(jobsURL(kedaWorker)))
 	if err != nil {
 		return result{}, err
 	}
-	r := result{cell: c, Moment: w.load.moment, Healed: healed.Seconds()}
+	var r result
 	for _, side := range []struct {
 		*book
 		workload string
@@ -225,9 +226,9 @@ func (c cell) sentence(w *world, p *players, f fault, healed, length time.Durati
 		v.rollCall(side.answers, append([]string{client}, side.scalers...), length-aftermath/2)
 		r.add(v, side.errors)
 		if side.workload == kedaWorker {
-			r.Silence = silence(side.answers, length).Seconds()
+			r.outage = silence(side.answers, length)
 		}
 	}
-	r.Disagreement = disagreement(p.witness.samples, healed).Seconds()
+	r.disagreement = disagreement(p.witness.samples, healed)
 	return r, nil
 }

@@ -16,9 +16,6 @@ type fault struct {
 	lasts time.Duration
 	// early: it comes in the first rise of the load, and not when the seed says.
 	early bool
-	// forgets: it takes away what is remembered, or its age. That does another harm in each
-	// moment of a script, so it is tried in all four.
-	forgets bool
 	// blind: nobody can read the source meanwhile.
 	blind bool
 	// variant is of the programs that it needs; empty if none.
@@ -39,29 +36,20 @@ func (f fault) duration() time.Duration {
 	return f.lasts
 }
 
-// seeds are those of the table. The moments that a fault is tried in beyond the first two are
-// tried with one set-up: each cell is 100 s.
-func (f fault) seeds(setup string) []uint64 {
-	if f.forgets && setup == f.setups[0] {
-		return []uint64{1, 2, 3, 4}
-	}
-	return []uint64{1, 2}
-}
-
-// faults are all, in the order of the table.
+// faults lists every fault.
 func faults() []fault {
 	everywhere := setups
 	// What has nothing to do with Redis is tried with one kind of it.
 	once := []string{single}
 	list := []fault{
 		{name: "none", setups: everywhere, inject: nothing},
-		{name: "one replica killed and restarted", setups: everywhere, inject: killOne},
-		{name: "all replicas killed and restarted", setups: everywhere, blind: true, inject: killAll},
-		briefly(fault{name: "all replicas killed for a second", setups: once, blind: true, inject: killAll}),
-		{name: "one replica suspended", setups: everywhere, inject: suspendOne},
-		{name: "rolling update to the next record layout", setups: everywhere, variant: nextLayout, forgets: true, inject: roll},
-		{name: "replica with a clock 10 min fast", setups: once, variant: faultClock, inject: wrongClockBy(10 * time.Minute)},
-		{name: "replica with a clock 10 min slow", setups: once, variant: faultClock, inject: wrongClockBy(-10 * time.Minute)},
+		{name: "one pod killed and restarted", setups: everywhere, inject: killOne},
+		{name: "all pods killed and restarted", setups: everywhere, blind: true, inject: killAll},
+		briefly(fault{name: "all pods killed for a second", setups: once, blind: true, inject: killAll}),
+		{name: "one pod suspended", setups: everywhere, inject: suspendOne},
+		{name: "rolling update to the next state format", setups: everywhere, variant: nextLayout, inject: roll},
+		{name: "pod with a clock 10 min fast", setups: once, variant: faultClock, inject: wrongClockBy(10 * time.Minute)},
+		{name: "pod with a clock 10 min slow", setups: once, variant: faultClock, inject: wrongClockBy(-10 * time.Minute)},
 		{name: "source hung", setups: once, blind: true, inject: hangSource},
 	}
 	cutOff := pair{links: (*world).apiServerLinks}.fault("cut", (*link).cut).inject
@@ -70,14 +58,14 @@ func faults() []fault {
 	list = append(list, linkFaults()...)
 	list = append(list, serverLinkFaults()...)
 	return append(list,
-		early(fault{name: "replicas and API server: cut in a rise", setups: once, inject: cutOff}),
-		early(both("replicas and API server: cut in a rise, and Redis suspended", once, cutOff, suspendRedis)),
-		blindly(both("all replicas killed and FLUSHALL", everywhere, killAll, flushAll)),
-		briefly(blindly(both("all replicas killed for a second and FLUSHALL", once, killAll, flushAll))),
+		early(fault{name: "pods and API server: cut during scale-up", setups: once, inject: cutOff}),
+		early(both("pods and API server: cut during scale-up, and Redis suspended", once, cutOff, suspendRedis)),
+		blindly(both("all pods killed and FLUSHALL", everywhere, killAll, flushAll)),
+		briefly(blindly(both("all pods killed for a second and FLUSHALL", once, killAll, flushAll))),
 		with(nextLayout, both("rolling update and Redis restarted", everywhere, roll, restartRedis)),
-		both("one replica killed and Redis' clock 10 min fast", everywhere, killOne, redisClockBy(10*time.Minute)),
+		both("one pod killed and Redis clock 10 min fast", everywhere, killOne, redisClockBy(10*time.Minute)),
 		blindly(both("source hung and Redis suspended", everywhere, hangSource, suspendRedis)),
-		both("primary lost and one replica killed", []string{sentinel, cluster3}, losePrimary, killOne),
+		both("primary lost and one pod killed", []string{sentinel, cluster3}, losePrimary, killOne),
 	)
 }
 
@@ -108,7 +96,7 @@ func early(f fault) fault {
 
 // briefly has a fault that forgets heal while most of a window or a cooldown is still to come.
 func briefly(f fault) fault {
-	f.lasts, f.forgets = time.Second, true
+	f.lasts = time.Second
 	return f
 }
 

@@ -22,28 +22,28 @@ type pair struct {
 func linkFaults() []fault {
 	once := []string{single}
 	pairs := []pair{
-		{name: "client and replicas", setups: once, latency: 700, links: func(w *world) []*link {
+		{name: "client and pods", setups: once, latency: 700, links: func(w *world) []*link {
 			return []*link{w.scalers[0].door, w.scalers[1].door, w.adapter.door}
 		}},
-		{name: "client and one replica", setups: once, latency: 700, links: func(w *world) []*link {
+		{name: "client and one pod", setups: once, latency: 700, links: func(w *world) []*link {
 			return []*link{w.scalers[0].door}
 		}},
-		{name: "replicas and Redis", setups: setups, latency: 45, jitter: 40, links: (*world).storeLinks},
-		{name: "one replica and Redis", setups: setups, latency: 45, jitter: 40, links: func(w *world) []*link {
+		{name: "pods and Redis", setups: setups, latency: 45, jitter: 40, links: (*world).storeLinks},
+		{name: "one pod and Redis", setups: setups, latency: 45, jitter: 40, links: func(w *world) []*link {
 			var all []*link
 			for _, n := range w.stores.nodes {
 				all = append(all, n.links[0])
 			}
 			return all
 		}},
-		{name: "replicas and source", setups: once, blind: true, latency: 700, links: func(w *world) []*link {
+		{name: "pods and source", setups: once, blind: true, latency: 700, links: func(w *world) []*link {
 			return []*link{w.scalers[0].source, w.scalers[1].source, w.adapter.source}
 		}},
-		{name: "one replica and source", setups: once, latency: 700, links: func(w *world) []*link {
+		{name: "one pod and source", setups: once, latency: 700, links: func(w *world) []*link {
 			return []*link{w.scalers[0].source}
 		}},
-		{name: "replicas and API server", setups: once, latency: 700, links: (*world).apiServerLinks},
-		{name: "one replica and API server", setups: once, latency: 700, links: func(w *world) []*link {
+		{name: "pods and API server", setups: once, latency: 700, links: (*world).apiServerLinks},
+		{name: "one pod and API server", setups: once, latency: 700, links: func(w *world) []*link {
 			return []*link{w.scalers[0].kubernetes}
 		}},
 	}

@@ -13,16 +13,16 @@ import (
 func redisFaults() []fault {
 	everywhere, withPrimary := setups, []string{sentinel, cluster3}
 	return []fault{
-		{name: "Redis restarted, its memory lost", setups: everywhere, forgets: true, inject: restartRedis},
-		{name: "FLUSHALL", setups: everywhere, forgets: true, inject: flushAll},
-		{name: "Redis suspended for 30 s", setups: everywhere, lasts: 30 * time.Second, forgets: true, inject: suspendRedis},
-		{name: "primary lost", setups: withPrimary, forgets: true, inject: losePrimary},
-		{name: "Redis' clock 10 min fast", setups: everywhere, forgets: true, inject: redisClockBy(10 * time.Minute)},
-		{name: "Redis' clock 10 min slow", setups: everywhere, forgets: true, inject: redisClockBy(-10 * time.Minute)},
+		{name: "Redis restarted without its data", setups: everywhere, inject: restartRedis},
+		{name: "FLUSHALL", setups: everywhere, inject: flushAll},
+		{name: "Redis suspended for 30 s", setups: everywhere, lasts: 30 * time.Second, inject: suspendRedis},
+		{name: "primary lost", setups: withPrimary, inject: losePrimary},
+		{name: "Redis clock 10 min fast", setups: everywhere, inject: redisClockBy(10 * time.Minute)},
+		{name: "Redis clock 10 min slow", setups: everywhere, inject: redisClockBy(-10 * time.Minute)},
 		{name: "clock runs backwards at a failover", setups: []string{sentinel}, inject: failOverBackwards},
 		{name: "Redis out of memory", setups: everywhere, inject: fillMemory},
 		{name: "Redis evicts everything", setups: everywhere, inject: evict},
-		{name: "Redis answers READONLY", setups: []string{single, sentinel}, inject: readOnly},
+		{name: "Redis returns READONLY", setups: []string{single, sentinel}, inject: readOnly},
 		{name: "password rotated", setups: everywhere, inject: rotatePassword},
 	}
 }
@@ -181,12 +181,19 @@ func readOnly(ctx context.Context, w *world) (heal, error) {
 	if err != nil {
 		return nil, err
 	}
+	unreachable, err := w.link(n.Addr())
+	if err == nil {
+		err = unreachable.cut()
+	}
+	if err != nil {
+		return nil, err
+	}
 	return func(ctx context.Context) error {
 		if w.stores.setup == sentinel {
 			return nil // theirs to heal
 		}
 		return n.command(ctx, "REPLICAOF", "NO", "ONE")
-	}, n.command(ctx, "REPLICAOF", "127.0.0.1", "1")
+	}, n.command(ctx, "REPLICAOF", "127.0.0.1", portOf(unreachable.addr))
 }
 
 // rotatePassword sets another password and ends the connections that were made with the

@@ -27,17 +27,17 @@ func serverPairs() []pair {
 		{name: "primary and Sentinels", setups: withSentinel, links: func(w *world) []*link {
 			return w.stores.nodes[0].doorsTo(w.stores.sentinels)
 		}},
-		{name: "Sentinels and each other", setups: withSentinel, links: func(w *world) []*link {
+		{name: "between Sentinels", setups: withSentinel, links: func(w *world) []*link {
 			var all []*link
 			for _, n := range w.stores.sentinels {
 				all = append(all, n.doorsTo(w.stores.sentinels)...)
 			}
 			return all
 		}},
-		{name: "replicas and Sentinels", setups: withSentinel, links: func(w *world) []*link {
+		{name: "pods and Sentinels", setups: withSentinel, links: func(w *world) []*link {
 			return w.waysToSentinels(0, 1, scalerCount)
 		}},
-		{name: "Cluster's nodes and each other", setups: []string{cluster3}, links: func(w *world) []*link {
+		{name: "between Cluster nodes", setups: []string{cluster3}, links: func(w *world) []*link {
 			var all []*link
 			for _, n := range w.stores.nodes {
 				all = append(all, n.busesTo(w.stores.nodes)...)
@@ -106,13 +106,13 @@ func serverFaults() []fault {
 	all, one := []int{0, 1, scalerCount}, []int{0}
 	return []fault{
 		{name: "split brain", setups: []string{sentinel, cluster3}, lasts: splitLasts, prepare: addStandby, inject: splitBrain{}.inject},
-		{name: "split brain, one replica stays with the old primary", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: one}.inject},
-		{name: "split brain, all replicas stay with the old primary", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: all}.inject},
-		{name: "split brain, and the replica with the old primary killed", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: one, killed: true}.inject},
-		{name: "split brain, and all replicas with the old primary killed", setups: withSentinel, lasts: splitLasts, blind: true, inject: splitBrain{stay: all, killed: true}.inject},
-		{name: "failover to a replica that is 8 s behind", setups: withSentinel, lasts: behind + 10*time.Second, forgets: true, inject: loseWrites},
-		{name: "Redis answers NOREPLICAS", setups: setups, inject: refuseWrites},
-		{name: "Redis answers MOVED", setups: []string{cluster3}, prepare: addStandby, inject: demote},
+		{name: "split brain, one pod stays with the old primary", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: one}.inject},
+		{name: "split brain, all pods stay with the old primary", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: all}.inject},
+		{name: "split brain, and the pod with the old primary killed", setups: withSentinel, lasts: splitLasts, inject: splitBrain{stay: one, killed: true}.inject},
+		{name: "split brain, and all pods with the old primary killed", setups: withSentinel, lasts: splitLasts, blind: true, inject: splitBrain{stay: all, killed: true}.inject},
+		{name: "failover to a replica that is 8 s behind", setups: withSentinel, lasts: behind + 10*time.Second, inject: loseWrites},
+		{name: "Redis returns NOREPLICAS", setups: setups, inject: refuseWrites},
+		{name: "Redis returns MOVED", setups: []string{cluster3}, prepare: addStandby, inject: demote},
 	}
 }
 
@@ -189,7 +189,7 @@ func (b splitBrain) inject(ctx context.Context, w *world) (heal, error) {
 func (s *stores) split(ctx context.Context, old *node) error {
 	all, err := s.primaries(ctx)
 	if want := s.primaryCount() + 1; err == nil && (len(all) < want || !slices.Contains(all, old)) {
-		err = fmt.Errorf("%d primaries, the old one among them: %v; it was no split brain", len(all), slices.Contains(all, old))
+		err = fmt.Errorf("no split brain occurred: %d primaries, old primary included: %v", len(all), slices.Contains(all, old))
 	}
 	return err
 }

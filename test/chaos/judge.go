@@ -90,11 +90,11 @@ func (t trial) judge(answers []answer) verdict {
 	return v
 }
 
-// rollCall blames who has given no count since a moment: to say nothing is never wrong otherwise.
+// rollCall blames who has given no metric response since a moment: to say nothing is never wrong otherwise.
 func (v *verdict) rollCall(answers []answer, asked []string, since time.Duration) {
 	for _, name := range asked {
 		if !slices.ContainsFunc(answers, func(a answer) bool { return a.from == name && a.counts && a.answered >= since }) {
-			v.blame(&v.Mute, "%s: no count since %v", name, since.Round(time.Second))
+			v.blame(&v.Mute, "%s: no metric response since %v", name, since.Round(time.Second))
 		}
 	}
 }
@@ -114,13 +114,13 @@ func (t trial) judgeOne(v *verdict, a answer) (late bool) {
 	at := a.answered.Round(100 * time.Millisecond)
 	switch {
 	case a.tells && !a.active && runs && allActive:
-		v.blame(&v.Zeros, "%v %s: inactive at %d, the reference is active", at, a.from, least)
+		v.blame(&v.Zeros, "%v %s: inactive at %d replicas, but the reference is active", at, a.from, least)
 	case a.tells && a.active && sleeps && noneActive:
-		v.blame(&v.Wakes, "%v %s: active at zero, the reference is not", at, a.from)
+		v.blame(&v.Wakes, "%v %s: active at zero replicas, but the reference is inactive", at, a.from)
 	case a.tells && !a.active && sleeps && allActive && !blind:
 		return true
 	case a.counts && runs && a.count < min(wanted, since):
-		v.blame(&v.Below, "%v %s: %d at %d to %d, the reference at least %d", at, a.from, a.count, since, most, wanted)
+		v.blame(&v.Below, "%v %s: desired replicas %d, current %d to %d, reference at least %d", at, a.from, a.count, since, most, wanted)
 	case a.counts && runs && a.count < wanted:
 		return true
 	}

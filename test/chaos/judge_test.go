@@ -200,7 +200,7 @@ func TestRollCall(t *testing.T) {
 		{from: "gone", counts: true, answered: 20 * time.Second},
 		{from: "gone", tells: true, answered: 95 * time.Second},
 	}, []string{"back", "gone", "never there"}, 90*time.Second)
-	if v.Mute != 2 || v.Examples[0] != "gone: no count since 1m30s" {
+	if v.Mute != 2 || v.Examples[0] != "gone: no metric response since 1m30s" {
 		t.Errorf("%+v; want two who are mute", v)
 	}
 }

@@ -115,7 +115,7 @@ func (l *link) add(kind, stream, attributes string) error {
 func (l *link) mend() error {
 	l.proxy.Stop()
 	if err := errors.Join(l.release(), l.open(l.proxy.Upstream)); err != nil {
-		return fmt.Errorf("mend the link %s: %w", l.addr, err)
+		return fmt.Errorf("restore the link %s: %w", l.addr, err)
 	}
 	return nil
 }

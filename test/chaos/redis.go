@@ -254,7 +254,7 @@ func (s *stores) unsettled(ctx context.Context) error {
 		}
 		follows := func(primary *node) bool { return r.follows == primary.door.port() }
 		if !r.primary && !slices.ContainsFunc(primaries, follows) {
-			return fmt.Errorf("%s is in sync with no primary", n.Addr())
+			return fmt.Errorf("%s is not in sync with a primary", n.Addr())
 		}
 		if s.setup == cluster3 {
 			if err := s.wellInCluster(ctx, n, primaries); err != nil {
@@ -313,7 +313,7 @@ func (s *stores) owner(ctx context.Context) (*node, error) {
 			return n, nil
 		}
 	}
-	return nil, errors.New("no Redis has the record")
+	return nil, errors.New("no Redis server holds the scaling state")
 }
 
 // version is that of the record of KEDA's workload, another one after each write; empty if
@@ -338,7 +338,7 @@ func (n *node) written(ctx context.Context) error {
 	return await(ctx, func(ctx context.Context) error {
 		version, err := n.version(ctx)
 		if err == nil && version == before {
-			err = fmt.Errorf("nobody writes to %s", n.Addr())
+			err = fmt.Errorf("no scaler is writing to %s", n.Addr())
 		}
 		return err
 	})

@@ -82,7 +82,7 @@ func (s *stores) wellInCluster(ctx context.Context, n *node, primaries []*node) 
 			return err
 		}
 		if !strings.Contains(info, "cluster_state:ok") {
-			return fmt.Errorf("the Cluster is not well:\n%s", info)
+			return fmt.Errorf("the Redis Cluster is unhealthy:\n%s", info)
 		}
 		nodes, err := client.ClusterNodes(ctx).Result()
 		if err != nil {
@@ -134,7 +134,7 @@ func (s *stores) promote(ctx context.Context, replica *node) error {
 		return await(ctx, func(ctx context.Context) error {
 			r, err := replica.role(ctx)
 			if err == nil && !r.primary {
-				err = fmt.Errorf("%s is no primary yet", replica.Addr())
+				err = fmt.Errorf("%s is not a primary yet", replica.Addr())
 			}
 			return err
 		})

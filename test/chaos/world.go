@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,6 +23,41 @@ type stage struct {
 	*cluster.Cluster
 
 	dir string
+}
+
+// newStage builds the programs that cells need, and starts the API server.
+func newStage(ctx context.Context, dir string, cells []cell) (*stage, error) {
+	bin, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(bin, 0o755); err != nil {
+		return nil, err
+	}
+	log.Print("building the scaler and the adapter")
+	variants := map[string]bool{}
+	for _, c := range cells {
+		variants[faultNamed(c.Fault).variant] = true
+	}
+	built, err := build(ctx, bin, variants)
+	if err != nil {
+		return nil, err
+	}
+	c, err := cluster.Start(ctx, cluster.Options{WithoutKEDA: true, Logf: log.Printf})
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range []string{c.Binaries.KedaCRDs, "charts/dashpot/crds/dashpot.dev_stabilizedmetrics.yaml"} {
+		content, err := os.ReadFile(file)
+		if err == nil {
+			err = c.InstallCRDs(ctx, string(content))
+		}
+		if err != nil {
+			c.Stop()
+			return nil, err
+		}
+	}
+	return &stage{built, c, bin}, nil
 }
 
 // The Deployments of a cell: one that KEDA scales, one that an HPA scales by itself.
@@ -55,18 +91,18 @@ type world struct {
 }
 
 // newWorld starts a cell. Its clock starts with the client.
-func newWorld(ctx context.Context, s *stage, setup string, load script) (*world, error) {
+func newWorld(ctx context.Context, s *stage, c cell, load script) (*world, error) {
 	w := &world{stage: s, load: load, worker: &moves{}, native: &moves{}}
-	if err := w.start(ctx, setup); err != nil {
+	if err := w.start(ctx, c); err != nil {
 		w.close() //nolint:contextcheck // it ends what was cancelled too
 		return nil, err
 	}
 	return w, nil
 }
 
-func (w *world) start(ctx context.Context, setup string) error {
+func (w *world) start(ctx context.Context, c cell) error {
 	var err error
-	if w.dir, err = os.MkdirTemp(w.stage.dir, "cell-"); err != nil {
+	if w.dir, err = os.MkdirTemp(w.stage.dir, strings.NewReplacer(" ", "-", ",", "", ":", "", "'", "").Replace(c.String())+"-"); err != nil {
 		return err
 	}
 	if w.namespace, err = w.CreateNamespace(ctx, "chaos"); err != nil {
@@ -74,7 +110,7 @@ func (w *world) start(ctx context.Context, setup string) error {
 	}
 	w.source = newJobServer(w.load, w.now)
 	w.closers = append(w.closers, w.source.close)
-	if w.stores, err = startStores(setup, w.dir, scalerCount+1); err != nil {
+	if w.stores, err = startStores(c.Setup, w.dir, scalerCount+1); err != nil {
 		return err
 	}
 	w.closers = append(w.closers, w.stores.close)
