@@ -1,19 +1,14 @@
-// Command mutants asks how much the tests of a package would notice. It changes one
-// comparison, constant, rounding or operator at a time and runs the tests on each change:
+// Command mutants runs mutation tests: it changes one operator, constant or statement at a time
+// and checks that a test fails. Run it from the repository root:
 //
-//	go run ./test/mutants                           # all packages, with all detectors
-//	go run ./test/mutants -package pkg/scaling      # one, or several with commas
-//	go run ./test/mutants -detectors tests          # what make test sees
-//	go run ./test/mutants -only limit.go            # the mutants that the pattern matches
+//	go run ./test/mutants                                # the decision and state packages
+//	go run ./test/mutants -only limit.go pkg/algorithm
 //
-// Nothing in the checkout is written, and every package is compiled once: all mutants
-// are in one program, which reads from the environment which of them is alive. One that
-// keeps the tests from ending counts as caught, by time-out.
+// It prints the surviving mutants and a score per package, and exits with status 1 if a score is
+// below -min-score. Some mutants do not change behavior, so 100% is out of reach.
 //
-// What nobody notices has to stand in the package's file in survivors, with the reason why
-// nobody can. The exit status is 1 if a survivor is not listed, or a listed one is caught
-// or gone. The oracle alone, -detectors conformance, has no such list: much of
-// pkg/algorithm is ours only.
+// The checkout is not modified. All mutants of a package are compiled into one test binary, and
+// an environment variable selects the active one. A crash or a timeout counts as a failed test.
 package main
 
 import (
@@ -21,67 +16,86 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
+	"maps"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
 )
 
+// alsoTestedBy lists the default packages, each with the other packages whose tests cover it.
+var alsoTestedBy = map[string][]string{
+	"pkg/activation":                {"pkg/decision"},
+	"pkg/algorithm":                 {"pkg/decision", "test/conformance"},
+	"pkg/decision":                  {"pkg/scaling"},
+	"pkg/scaling":                   nil,
+	"pkg/scaling/internal/fetch":    {"pkg/scaling"},
+	"pkg/scaling/internal/keystate": {"pkg/scaling"},
+	"pkg/scaling/internal/registry": {"pkg/scaling"},
+	"pkg/store/memstore":            nil,
+	"pkg/store/redisstore":          nil,
+	"pkg/watch":                     nil,
+}
+
 func main() {
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer cancel()
-	if err := command(ctx); err != nil {
+	err := command(ctx)
+	cancel()
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "mutants:", err)
-		os.Exit(1) //nolint:gocritic // all that is undone by then is to listen for signals
+		os.Exit(1)
 	}
 }
 
 func command(ctx context.Context) error {
-	packages := flag.String("package", allPackages(), "the packages to break")
-	names := flag.String("detectors", byTests+","+byOracle, "who looks for mutants, of "+byTests+" and "+byOracle)
-	only := flag.String("only", "", "take the mutants whose line in the report this `pattern` matches")
-	workers := flag.Int("workers", runtime.NumCPU(), "how many mutants to try at once")
-	listed := flag.String("survivors", "test/mutants/survivors", "the `directory` with the known survivors, a file per package")
-	results := flag.String("results", "", "write what became of every mutant to this `file`")
+	only := flag.String("only", "", "run only the mutants whose file, function or change matches this `regexp`")
+	workers := flag.Int("workers", runtime.NumCPU(), "number of mutants to run at once")
+	minScore := flag.Float64("min-score", 90, "fail if the tests kill less than this `percentage` of a package's mutants")
+	flag.Usage = func() {
+		fmt.Fprintln(os.Stderr, "Usage: go run ./test/mutants [flags] [package directories]")
+		flag.PrintDefaults()
+	}
 	flag.Parse()
-
 	pattern, err := regexp.Compile(*only)
 	if err != nil {
-		return fmt.Errorf("-only %q is no regular expression: %w", *only, err)
+		return fmt.Errorf("-only: %w", err)
 	}
-	if *workers < 1 {
-		return fmt.Errorf("-workers %d: at least 1", *workers)
+	packages := flag.Args()
+	if len(packages) == 0 {
+		packages = slices.Sorted(maps.Keys(alsoTestedBy))
 	}
-	broken, err := chosen(*packages, *names)
-	if err != nil {
-		return err
-	}
-	var all []verdict
-	var every string
-	var problems []error
-	for _, s := range broken {
-		known, err := readSurvivors(s.survivors(*listed))
+	var outcomes []error
+	for _, pkg := range packages {
+		results, err := mutate(ctx, filepath.Clean(pkg), pattern, max(1, *workers))
 		if err != nil {
-			return err
+			return fmt.Errorf("%s: %w", pkg, err)
 		}
-		r := run{Subject: s, Only: pattern, Workers: *workers, Progress: os.Stderr}
-		verdicts, err := r.Do(ctx)
-		if err != nil {
-			return err
-		}
-		fmt.Print(report(verdicts, s.Detectors, known))
-		all, every = append(all, verdicts...), every+everyVerdict(verdicts, s.Detectors)
-		// The oracle knows of Kubernetes' code, not of all of ours.
-		if slices.ContainsFunc(s.Detectors, func(d detector) bool { return d.Name == byTests }) {
-			problems = append(problems, judge(verdicts, known, *only == ""))
+		if len(results) > 0 {
+			outcomes = append(outcomes, report(os.Stdout, pkg, results, *minScore))
 		}
 	}
-	if *results != "" {
-		if err := os.WriteFile(*results, []byte(every), 0o600); err != nil {
-			return err
+	if len(outcomes) == 0 {
+		return fmt.Errorf("no mutant matches -only %q", *only)
+	}
+	return errors.Join(outcomes...)
+}
+
+// report prints the survivors and the score, and returns an error if the score is too low.
+func report(out io.Writer, pkg string, results []result, minScore float64) error {
+	killed := len(results)
+	for _, r := range results {
+		if r.killedBy == "" {
+			killed--
+			fmt.Fprintf(out, "survived: %s\n\t%s\n", r.mutant, r.Source)
 		}
 	}
-	fmt.Print(summary(all))
-	return errors.Join(problems...)
+	score := 100 * float64(killed) / float64(len(results))
+	fmt.Fprintf(out, "%s: %d of %d mutants killed (%.1f%%)\n", pkg, killed, len(results), score)
+	if score < minScore {
+		return fmt.Errorf("%s: score %.1f%% is below %g%%; add tests for the survivors", pkg, score, minScore)
+	}
+	return nil
 }

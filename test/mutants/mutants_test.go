@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -138,26 +137,18 @@ func weaveSource(t *testing.T, source string) woven {
 	return pkg
 }
 
-// tiny runs the whole program on the package in testdata.
-func tiny(t *testing.T, only string) []verdict {
-	t.Helper()
-	dir := filepath.Join("testdata", "tiny")
-	r := run{
-		Only: regexp.MustCompile(only), Workers: 2, Progress: &bytes.Buffer{},
-		Subject: subject{Package: dir, Detectors: []detector{{Name: "tests", Module: dir, Packages: []string{"."}}}},
-	}
-	verdicts, err := r.Do(t.Context())
+func TestSurvivorsAreFoundAndScored(t *testing.T) {
+	results, err := mutate(t.Context(), "testdata/tiny", regexp.MustCompile(`Most|Clip|Pages|Positive|-> steps--|n-- -> nothing`), 2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return verdicts
-}
-
-func TestRunCatchesWhatTheTestsDo(t *testing.T) {
-	verdicts := tiny(t, "")
+	var out strings.Builder
+	if report(&out, "tiny", results, 10) != nil || report(&out, "tiny", results, 90) == nil || !strings.Contains(out.String(), "-> n >= Most") {
+		t.Errorf("want the survivors, and a failure at 90%% but not at 10%%:\n%s", &out)
+	}
 	caught := map[string]string{}
-	for _, v := range verdicts {
-		caught[v.Identity()] = v.Caught["tests"]
+	for _, r := range results {
+		caught[r.Identity()] = r.killedBy
 	}
 	for identity, want := range map[string]string{
 		"Most: constant: 10 -> 11":                                         "TestClip",
@@ -174,127 +165,5 @@ func TestRunCatchesWhatTheTestsDo(t *testing.T) {
 		if got, ok := caught[identity]; !ok || got != want {
 			t.Errorf("%s: caught by %q (tried: %v), not by %q", identity, got, ok, want)
 		}
-	}
-}
-
-func TestJudge(t *testing.T) {
-	clip := "Clip: comparison: n > Most -> n >= Most"
-	caught := "Clip: comparison: n > Most -> n <= Most"
-	verdicts := tiny(t, "Clip: comparison")
-	for name, tt := range map[string]struct {
-		known []string
-		whole bool
-		want  string // "" for no complaint
-	}{
-		"listed":             {[]string{clip}, true, ""},
-		"not listed":         {nil, true, "survives, yet not listed: testdata/tiny/tiny.go:11: " + clip},
-		"listed, yet caught": {[]string{clip, caught}, true, "listed, yet caught: testdata/tiny/tiny.go:11: " + caught},
-		"listed, yet gone":   {[]string{clip, "Clap: gone"}, true, "listed, yet gone: Clap: gone"},
-		"not asked for":      {[]string{clip, "Clap: gone"}, false, ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			known := map[string]string{}
-			for _, identity := range tt.known {
-				known[identity] = "a reason"
-			}
-			err := judge(verdicts, known, tt.whole)
-			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
-				t.Errorf("got %v, not %q", err, tt.want)
-			}
-		})
-	}
-}
-
-func TestReport(t *testing.T) {
-	d := []detector{{Name: "tests"}, {Name: "oracle"}}
-	m := mutant{File: "clip.go", Line: 3, Function: "Clip", Operator: inComparison, Original: "n > 1", Mutated: "n >= 1", Source: "if n > 1 {"}
-	verdicts := []verdict{
-		{m, "clip", map[string]string{"tests": "TestClip", "oracle": "TestOracle"}},
-		{m, "clip", map[string]string{"tests": "TestClip", "oracle": ""}},
-		{m, "clip", map[string]string{"tests": "", "oracle": ""}},
-	}
-	got := report(verdicts, d, map[string]string{m.Identity(): "It is the same."})
-	for _, want := range []string{
-		"     file  mutants  caught by tests  caught by oracle  by all of them  by none\n" +
-			"  clip.go        3                2                 1               1        1\n",
-		"\nclip.go:3: Clip: comparison: n > 1 -> n >= 1\n\tif n > 1 {\n\tIt is the same.\n",
-	} {
-		if !strings.Contains(got, want) {
-			t.Errorf("no\n%s\nin\n%s", want, got)
-		}
-	}
-}
-
-func TestSummary(t *testing.T) {
-	compared, counted := mutant{Operator: inComparison}, mutant{Operator: inConstant}
-	got := summary([]verdict{
-		{compared, "pkg/a", map[string]string{"tests": "TestClip", "oracle": ""}},
-		{compared, "pkg/a", map[string]string{"tests": timeout, "oracle": "TestOracle"}},
-		{compared, "pkg/a", map[string]string{"tests": crash, "oracle": timeout}},
-		{counted, "pkg/a", map[string]string{"tests": "", "oracle": ""}},
-		{counted, "pkg/b", map[string]string{"tests": timeout}},
-	})
-	const want = "" +
-		"  package    operator  mutants  a test failed  panic or deadlock  time-out  survivors\n" +
-		"    pkg/a         all        4              2                  1         0          1\n" +
-		"    pkg/a  comparison        3              2                  1         0          0\n" +
-		"    pkg/a    constant        1              0                  0         0          1\n" +
-		"    pkg/b         all        1              0                  0         1          0\n" +
-		"    pkg/b    constant        1              0                  0         1          0\n"
-	if got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
-	}
-}
-
-func TestChosen(t *testing.T) {
-	for name, tt := range map[string]struct{ packages, detectors, want string }{
-		"all that the oracle sees": {allPackages(), byOracle, "pkg/algorithm by conformance"},
-		"two packages":             {"pkg/watch,pkg/store/memstore", "tests,conformance", "pkg/watch by tests, pkg/store/memstore by tests"},
-		"both detectors":           {"pkg/algorithm", "conformance,tests", "pkg/algorithm by tests and conformance"},
-		"no such package":          {"pkg/nothing", byTests, `-package "pkg/nothing": there are pkg/algorithm`},
-		"no such detector":         {"pkg/watch", "luck", `-detectors "luck": there are tests and conformance`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var got []string
-			found, err := chosen(tt.packages, tt.detectors)
-			for _, s := range found {
-				var names []string
-				for _, d := range s.Detectors {
-					names = append(names, d.Name)
-				}
-				got = append(got, s.Package+" by "+strings.Join(names, " and "))
-			}
-			if err != nil {
-				got = []string{err.Error()}
-			}
-			if !strings.HasPrefix(strings.Join(got, ", "), tt.want) {
-				t.Errorf("got %v, want %s", got, tt.want)
-			}
-		})
-	}
-}
-
-func TestSurvivorsNeedReasons(t *testing.T) {
-	for name, tt := range map[string]struct{ content, want string }{
-		"fine":      {"# why\nf: a\ng: b\n\tBoth are\n\tthe same.\nh: c\n\tTrue.\n", ""},
-		"no reason": {"f: a\n\tTrue.\ng: b\n", "no reason for g: b"},
-		"twice":     {"f: a\n\tTrue.\nf: a\n\tTrue.\n", "f: a is there twice"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			path := filepath.Join(t.TempDir(), "survivors.txt")
-			if err := os.WriteFile(path, []byte(tt.content), 0o600); err != nil {
-				t.Fatal(err)
-			}
-			known, err := readSurvivors(path)
-			if tt.want != "" {
-				if err == nil || !strings.Contains(err.Error(), tt.want) {
-					t.Errorf("got %v, not %q", err, tt.want)
-				}
-				return
-			}
-			if err != nil || len(known) != 3 || known["f: a"] != "Both are the same." || known["h: c"] != "True." {
-				t.Errorf("got %v, %v", known, err)
-			}
-		})
 	}
 }

@@ -3,47 +3,25 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
+	"log"
 	"os"
 	"path/filepath"
 	"regexp"
-	"sync"
-	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
-// verdict is what became of a mutant.
-type verdict struct {
+type result struct {
 	mutant
-	// Package is the subject's.
-	Package string
-	// Caught says by detector how the mutant was caught, "" if it was not.
-	Caught map[string]string
+	// killedBy names the test that failed. It is empty for a survivor.
+	killedBy string
 }
 
-func (v verdict) survives() bool {
-	for _, how := range v.Caught {
-		if how != "" {
-			return false
-		}
-	}
-	return true
-}
-
-// run is a whole search for what nobody notices.
-type run struct {
-	Subject  subject
-	Only     *regexp.Regexp
-	Workers  int
-	Progress io.Writer
-}
-
-// Do tries every mutant with every detector. It is an error if the tests fail without one.
-func (r run) Do(ctx context.Context) ([]verdict, error) {
-	pkg, err := weavePackage(filepath.FromSlash(r.Subject.Package))
+// mutate runs the package's own tests on each selected mutant, then other packages' tests on the survivors.
+func mutate(ctx context.Context, dir string, selected *regexp.Regexp, workers int) ([]result, error) {
+	pkg, err := weavePackage(dir)
 	if err != nil {
-		return nil, fmt.Errorf("weave %s: %w", r.Subject.Package, err)
+		return nil, err
 	}
 	work, err := os.MkdirTemp("", "mutants-")
 	if err != nil {
@@ -54,68 +32,45 @@ func (r run) Do(ctx context.Context) ([]verdict, error) {
 	if err != nil {
 		return nil, err
 	}
-	var verdicts []verdict
+	var results []result
 	for _, m := range pkg.Mutants {
-		if r.Only.MatchString(m.String()) && r.Subject.breaks(m) {
-			verdicts = append(verdicts, verdict{m, r.Subject.Package, map[string]string{}})
+		if selected.MatchString(m.String()) && filepath.Base(m.File) != "explain.go" { // wording decides nothing
+			results = append(results, result{mutant: m})
 		}
 	}
-	for _, d := range r.Subject.Detectors {
-		began := time.Now()
-		programs, err := d.build(ctx, work, overlay)
-		if err != nil {
+	for _, tests := range append([]string{dir}, alsoTestedBy[dir]...) {
+		if err := testSurvivors(ctx, tests, overlay, results, workers); err != nil {
 			return nil, err
 		}
-		tried := time.Now()
-		if err := r.try(ctx, d, programs, verdicts); err != nil {
-			return nil, err
-		}
-		fmt.Fprintf(r.Progress, "%s, %s: %d mutants in %s, after %s without one\n", r.Subject.Package, d.Name, len(verdicts),
-			time.Since(tried).Round(time.Second), tried.Sub(began).Round(time.Second))
 	}
-	return verdicts, nil
+	return results, ctx.Err()
 }
 
-// try has a detector look at all mutants.
-func (r run) try(ctx context.Context, d detector, programs []program, verdicts []verdict) error {
-	next := make(chan int, len(verdicts))
-	for i := range verdicts {
-		next <- i
+// testSurvivors runs the tests in dir on the mutants that no test has killed yet.
+func testSurvivors(ctx context.Context, dir, overlay string, results []result, workers int) error {
+	var survivors []*result
+	for i := range results {
+		if results[i].killedBy == "" {
+			survivors = append(survivors, &results[i])
+		}
 	}
-	close(next)
-	var workers sync.WaitGroup
-	var mu sync.Mutex
-	var failures []error
-	done := 0
-	for range r.Workers {
-		workers.Go(func() {
-			for i := range next {
-				how, err := caught(ctx, programs, verdicts[i].mutant)
-				mu.Lock()
-				verdicts[i].Caught[d.Name] = how
-				if done++; done%200 == 0 {
-					fmt.Fprintf(r.Progress, "%s, %s: %d of %d mutants\n", r.Subject.Package, d.Name, done, len(verdicts))
-				}
-				if err != nil {
-					failures = append(failures, err)
-				}
-				mu.Unlock()
-			}
+	if files, err := filepath.Glob(filepath.Join(dir, "*_test.go")); len(files) == 0 || len(survivors) == 0 {
+		return err
+	}
+	log.Printf("running the tests of %s on %d mutants", dir, len(survivors))
+	p, err := buildTests(ctx, dir, overlay)
+	if err != nil {
+		return err
+	}
+	var group errgroup.Group
+	group.SetLimit(workers)
+	for _, r := range survivors {
+		group.Go(func() (err error) {
+			r.killedBy, err = p.catch(ctx, r.mutant)
+			return err
 		})
 	}
-	workers.Wait()
-	return errors.Join(failures...)
-}
-
-// caught says how the tests notice a mutant, "" if they do not.
-func caught(ctx context.Context, programs []program, m mutant) (string, error) {
-	for _, p := range programs {
-		how, err := p.catch(ctx, m)
-		if how != "" || err != nil {
-			return how, err
-		}
-	}
-	return "", nil
+	return group.Wait()
 }
 
 // writeOverlay writes the files of the woven package and the overlay that puts them in

@@ -6,30 +6,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 )
-
-// detector is a set of tests that look for mutants.
-type detector struct {
-	Name string
-	// Module is the directory of the module that the tests are in, Packages the
-	// packages of it that are run, in this order, until one fails.
-	Module   string
-	Packages []string
-	// Arguments are further ones of the tests.
-	Arguments []string
-	// Without matches the names of tests that are not run; nil for none.
-	Without *regexp.Regexp
-	// Properties are those of the packages that try some on random cases (rapid).
-	Properties []string
-}
-
-// sameCases makes random cases the same for every mutant, and none smaller or a file.
-var sameCases = []string{"-rapid.seed=1", "-rapid.shrinktime=1ms", "-rapid.nofailfile"}
 
 // program is a package's compiled tests with all mutants in it.
 type program struct {
@@ -51,35 +31,32 @@ type test struct {
 
 func (t test) reaches(site int) bool { return site < len(t.reached) && t.reached[site] == 1 }
 
-// build compiles a detector's tests and runs each with no mutant alive: it has to pass,
-// and is seen to reach some mutants and to take some time.
-func (d detector) build(ctx context.Context, work, overlay string) ([]program, error) {
-	var programs []program
-	for i, pkg := range d.Packages {
-		p := program{
-			path:      filepath.Join(work, fmt.Sprintf("%s%d.test", d.Name, i)),
-			dir:       filepath.Join(d.Module, filepath.FromSlash(pkg)),
-			arguments: append([]string{"-test.failfast"}, d.Arguments...),
-		}
-		if slices.Contains(d.Properties, pkg) {
-			p.arguments = append(p.arguments, sameCases...)
-		}
-		build := exec.CommandContext(ctx, "go", "test", "-c", "-o", p.path, "-overlay", overlay, pkg)
-		build.Dir = d.Module
-		if out, err := build.CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("build the tests of %s with mutants: %w\n%s", pkg, err, out)
-		}
-		var err error
-		if p.tests, err = p.measure(ctx, p.path+".reached", d.Without); err != nil {
-			return nil, fmt.Errorf("the tests of %s without a mutant, one by one: %w", pkg, err)
-		}
-		programs = append(programs, p)
+// buildTests compiles the tests in dir and runs each without a mutant, to learn which mutants it
+// reaches and how long it takes.
+func buildTests(ctx context.Context, dir, overlay string) (*program, error) {
+	p := &program{path: overlay + ".test", dir: dir, arguments: []string{"-test.failfast"}}
+	build := exec.CommandContext(ctx, "go", "test", "-C", dir, "-c", "-vet=off", "-o", p.path, "-overlay", overlay)
+	if out, err := build.CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("build the tests of %s with mutants: %w\n%s", dir, err, out)
 	}
-	return programs, nil
+	help, err := p.run(ctx, 0, "", limits{time.Hour, time.Hour}, "-help")
+	if err != nil {
+		return nil, err
+	}
+	// Randomized tests must be short and the same for every mutant.
+	for _, arg := range []string{"-rapid.seed=1", "-rapid.shrinktime=1ms", "-rapid.nofailfile", "-seed=1", "-calculations=20000", "-reconciles=10000"} {
+		if name, _, _ := strings.Cut(arg, "="); slices.Contains(strings.Fields(help.out), name) {
+			p.arguments = append(p.arguments, arg)
+		}
+	}
+	if p.tests, err = p.measure(ctx, p.path+".reached"); err != nil {
+		return nil, fmt.Errorf("the tests of %s fail without a mutant: %w", dir, err)
+	}
+	return p, nil
 }
 
 // measure runs each test on its own.
-func (p *program) measure(ctx context.Context, reached string, without *regexp.Regexp) ([]test, error) {
+func (p *program) measure(ctx context.Context, reached string) ([]test, error) {
 	list, err := p.run(ctx, 0, "", limits{time.Hour, time.Hour}, "-test.list=^(Test|Example|Fuzz)")
 	if err != nil {
 		return nil, err
@@ -87,9 +64,6 @@ func (p *program) measure(ctx context.Context, reached string, without *regexp.R
 	p.start = list.took
 	var tests []test
 	for _, name := range strings.Fields(list.out) {
-		if without != nil && without.MatchString(name) {
-			continue
-		}
 		if err := os.WriteFile(reached, nil, 0o600); err != nil {
 			return nil, err
 		}
@@ -194,7 +168,6 @@ const failed = "--- FAIL: "
 const (
 	crash   = "a panic or a deadlock"
 	timeout = "timeout" // as the chooser says it
-	memory  = "memory"  // the same
 )
 
 // attempt is what became of running tests.
