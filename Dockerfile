@@ -1,11 +1,10 @@
-# The programs on a base of your choice, for whoever builds images of their own:
+# Builds the scaler or the adapter on a base image of your choice:
 #
 #	docker build --target scaler .
 #	docker build --target adapter --platform linux/arm64 .
 #
-# The published images come from `make image` instead, with the same programs, to the byte
-# with the same Go; docs/adr/0011 says why. The context is the whole checkout with .git, by which the go
-# command stamps the version.
+# `make image` and `make image-push` build the same binaries without Docker.
+# The build context must include .git, from which Go takes the version.
 ARG BUILDER=docker.io/library/golang:1.26
 ARG BASE=gcr.io/distroless/static-debian12:nonroot
 

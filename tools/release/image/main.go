@@ -1,14 +1,12 @@
-// Command image writes the container images of a checkout's programs, each an OCI image
-// layout in a directory of its own:
+// Command image builds the scaler and adapter images as OCI layouts, and optionally pushes them:
 //
-//	cd tools/release && go run ./image -platforms linux/amd64,linux/arm64
+//	cd tools/release && go run ./image -platforms linux/amd64 -push -registry localhost:5001
 //
-// The same commit and the same version of Go give the same digest, on every machine: what
-// goes into an image is compiled without paths and with the flags that stand here, laid out
-// with the time 0, and comes from the checkout and from modules that go.sum names.
+// Builds are reproducible: the same commit and Go version give the same digest on any machine.
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -19,48 +17,74 @@ import (
 	"strings"
 )
 
+type options struct {
+	source, out, platforms string
+	push                   bool
+	registry, tag          string
+}
+
 func main() {
+	var o options
+	flag.StringVar(&o.source, "source", "../..", "git checkout to build")
+	flag.StringVar(&o.out, "out", "", "output directory; existing layouts are replaced (default bin/image in the checkout)")
+	flag.StringVar(&o.platforms, "platforms", "linux/amd64,linux/arm64", "comma-separated platforms")
+	flag.BoolVar(&o.push, "push", false, "push the images to -registry and print the Helm values")
+	flag.StringVar(&o.registry, "registry", "", "registry host and optional path, such as ghcr.io/my-team")
+	flag.StringVar(&o.tag, "tag", "", "tag to push (default: the commit)")
+	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	if err := run(ctx, os.Args[1:], os.Stdout, os.Stderr); err != nil {
+	err := run(ctx, o, os.Stdout, os.Stderr)
+	stop()
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "image:", err)
-		os.Exit(1) //nolint:gocritic // the context ends with this process
+		os.Exit(1)
 	}
 }
 
-// run writes the images, and a line on stdout for each: its directory, its version and the
-// digest of its index.
-func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
-	flags := flag.NewFlagSet("image", flag.ContinueOnError)
-	flags.SetOutput(stderr)
-	source := flags.String("source", "../..", "the checkout")
-	out := flags.String("out", "", "write the layouts into this directory, over those that are there; default bin/image of the checkout")
-	platforms := flags.String("platforms", "linux/amd64,linux/arm64", "build for these, separated by commas")
-	if err := flags.Parse(args); err != nil {
-		return err
+// run prints the directory, version and digest of each image or, when it pushes, the Helm values.
+func run(ctx context.Context, o options, stdout, stderr io.Writer) error {
+	if o.push { // report a bad name before minutes of compiling
+		if _, err := reference(o.registry, "scaler", cmp.Or(o.tag, "COMMIT")); err != nil {
+			return err
+		}
 	}
-	root, err := filepath.Abs(*source)
+	root, err := filepath.Abs(o.source)
 	if err != nil {
 		return fmt.Errorf("find the checkout: %w", err)
 	}
-	if *out == "" {
-		*out = filepath.Join(root, "bin", "image")
-	}
+	out := cmp.Or(o.out, filepath.Join(root, "bin", "image"))
 	base, err := baseFiles(root)
 	if err != nil {
 		return err
 	}
+	var values []byte
 	for _, p := range programs() {
-		builds, err := compileAll(ctx, root, p, strings.Split(*platforms, ","), stderr)
+		if o.push {
+			fmt.Fprintf(stderr, "Building and pushing the %s image for %s\n", p.name, o.platforms)
+		}
+		builds, err := compileAll(ctx, root, p, strings.Split(o.platforms, ","), stderr)
 		if err != nil {
 			return err
 		}
-		dir := filepath.Join(*out, p.name)
-		digest, err := write(dir, p, base, builds)
+		dir := filepath.Join(out, p.name)
+		index, digest, err := write(dir, p, base, builds)
 		if err != nil {
-			return fmt.Errorf("write the image of %s: %w", p.name, err)
+			return fmt.Errorf("write the %s image: %w", p.name, err)
 		}
-		fmt.Fprintln(stdout, dir, builds[0].version, digest)
+		if !o.push {
+			fmt.Fprintln(stdout, dir, builds[0].version, digest)
+			continue
+		}
+		pushed, err := push(ctx, o.registry, p.name, cmp.Or(o.tag, builds[0].tag()), index)
+		if err != nil {
+			return err
+		}
+		values = append(values, pushed...)
 	}
-	return nil
+	if !o.push {
+		return nil
+	}
+	path := filepath.Join(out, "values.yaml")
+	fmt.Fprintf(stdout, "# Add to helm install or helm upgrade: -f %s\n%s", path, values)
+	return os.WriteFile(path, values, 0o600)
 }

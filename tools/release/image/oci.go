@@ -16,17 +16,17 @@ import (
 )
 
 // write writes a program's images, one for each build under one index, as an OCI layout in
-// dir, and returns the index's digest: what a registry shows, and what one pulls by.
-func write(dir string, p program, base []file, builds []build) (v1.Hash, error) {
+// dir, and returns the index and its digest.
+func write(dir string, p program, base []file, builds []build) (v1.ImageIndex, v1.Hash, error) {
 	below, err := layer(base)
 	if err != nil {
-		return v1.Hash{}, err
+		return nil, v1.Hash{}, err
 	}
 	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
 	for _, b := range builds {
 		img, err := image(p, below, b)
 		if err != nil {
-			return v1.Hash{}, err
+			return nil, v1.Hash{}, err
 		}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
 			Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: b.os, Architecture: b.arch}},
@@ -34,22 +34,23 @@ func write(dir string, p program, base []file, builds []build) (v1.Hash, error) 
 	}
 	labelled, ok := mutate.Annotations(index, labels(p, builds[0])).(v1.ImageIndex)
 	if !ok {
-		return v1.Hash{}, fmt.Errorf("an index with annotations is a %T", labelled)
+		return nil, v1.Hash{}, fmt.Errorf("an index with annotations is a %T", labelled)
 	}
 	if err := os.RemoveAll(dir); err != nil {
-		return v1.Hash{}, err
+		return nil, v1.Hash{}, err
 	}
 	if err := os.MkdirAll(filepath.Dir(dir), 0o750); err != nil {
-		return v1.Hash{}, err
+		return nil, v1.Hash{}, err
 	}
 	store, err := layout.Write(dir, empty.Index)
 	if err != nil {
-		return v1.Hash{}, err
+		return nil, v1.Hash{}, err
 	}
 	if err := store.AppendIndex(labelled); err != nil {
-		return v1.Hash{}, err
+		return nil, v1.Hash{}, err
 	}
-	return labelled.Digest()
+	digest, err := labelled.Digest()
+	return labelled, digest, err
 }
 
 // image is a program's image for one platform: the base's layer and the program's.
@@ -61,7 +62,7 @@ func image(p program, below v1.Layer, b build) (v1.Image, error) {
 	created := v1.Time{Time: b.committed}
 	img := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 	img, err = mutate.Append(img,
-		mutate.Addendum{Layer: below, History: v1.History{Created: created, CreatedBy: "authorities, users, licences"}},
+		mutate.Addendum{Layer: below, History: v1.History{Created: created, CreatedBy: "CA certificates, users, licenses"}},
 		mutate.Addendum{Layer: above, History: v1.History{Created: created, CreatedBy: "go build ./cmd/" + p.name}})
 	if err != nil {
 		return nil, err
@@ -102,5 +103,5 @@ func layer(files []file) (v1.Layer, error) {
 		return nil, err
 	}
 	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(data)), nil }
-	return tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer))
+	return tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer), tarball.WithCompressedCaching)
 }

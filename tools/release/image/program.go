@@ -23,7 +23,7 @@ type program struct {
 func programs() []program {
 	return []program{
 		{name: "scaler", description: "Dashpot's external scaler for KEDA", ports: []string{"8080/tcp", "9090/tcp"}},
-		{name: "adapter", description: "Dashpot's server of external metrics for native HPAs", ports: []string{"6443/tcp", "8080/tcp"}},
+		{name: "adapter", description: "Dashpot's external metrics adapter for HPAs", ports: []string{"6443/tcp", "8080/tcp"}},
 	}
 }
 
@@ -35,6 +35,14 @@ type build struct {
 	// if the checkout was not the commit.
 	version, revision string
 	committed         time.Time
+}
+
+// tag is the default image tag.
+func (b build) tag() string {
+	if strings.HasSuffix(b.version, "+dirty") {
+		return b.revision[:12] + "-dirty"
+	}
+	return b.revision[:12]
 }
 
 // compileAll compiles a program for platforms such as linux/amd64.
@@ -93,7 +101,7 @@ func stamped(file string) (build, error) {
 		}
 	}
 	if b.revision == "" {
-		return build{}, errors.New("it has no commit: images are built from a git checkout")
+		return build{}, errors.New("the binary has no commit stamp; build images from a git clone")
 	}
 	if b.binary, err = os.ReadFile(file); err != nil {
 		return build{}, err

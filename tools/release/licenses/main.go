@@ -1,9 +1,9 @@
-// Command licenses writes the licences of all that is linked into the programs of the images:
-// a table of modules, and every text once.
+// Command licenses writes THIRD_PARTY_LICENSES.md: the modules linked into the scaler and the
+// adapter, and their license texts.
 //
 //	cd tools/release && go run ./licenses
 //
-// A licence that it does not know is an error: somebody has to read it first.
+// An unrecognized license is an error: review it, then add it to kindOf.
 package main
 
 import (

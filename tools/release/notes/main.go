@@ -1,6 +1,5 @@
-// Command notes prints the release notes of a version: its section of CHANGELOG.md. A version
-// that the changelog or the chart does not have is an error, so that nothing is published
-// under a name that they do not know:
+// Command notes prints the release notes of a version: its section of CHANGELOG.md. It fails
+// unless both the changelog and the chart have that version:
 //
 //	cd tools/release && go run ./notes v0.1.0
 package main
