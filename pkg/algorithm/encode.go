@@ -1,5 +1,7 @@
 package algorithm
 
+import "math"
+
 // Encoded is the metric value to send and whether an HPA that reads it lands on
 // the wanted count.
 type Encoded struct {
@@ -44,4 +46,17 @@ func encode(wanted, status int32, target Milli, tolerance Tolerance) (Milli, boo
 func lands(value Milli, wanted, status int32, target Milli, tolerance Tolerance) bool {
 	replicas, _ := AverageValue(value, target, status, tolerance)
 	return replicas == wanted
+}
+
+// EncodeBound finds a value for a count that Encode cannot reach but that is the HPA's
+// minReplicas or maxReplicas. The HPA applies its tolerance before its bounds, so a value
+// just outside the tolerance is clamped to the bound.
+func EncodeBound(wanted, status int32, target Milli, tolerance Tolerance, bounds Bounds) (value Milli, ok bool) {
+	beyond := math.Ceil(float64(status)*(1+tolerance.Up)) + 1
+	if wanted < status {
+		beyond = math.Floor(float64(status)*(1-tolerance.Down)) - 1
+	}
+	value = max(1, target.Times(int32(min(max(beyond, 0), math.MaxInt32)))) // 0 could scale to zero
+	replicas, _ := AverageValue(value, target, status, tolerance)
+	return value, wanted == bounds.Max && replicas >= wanted || wanted == bounds.Min && replicas <= wanted
 }

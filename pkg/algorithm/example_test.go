@@ -116,3 +116,40 @@ func ExampleEncode() {
 	// 22 20 false
 	// 23 23 true
 }
+
+func ExampleBehavior_WithDefaults() {
+	b := algorithm.Behavior{ScaleDown: algorithm.Rules{Window: time.Minute}}.WithDefaults()
+	fmt.Println(b.ScaleUp.Policies, b.ScaleDown.Policies, b.ScaleDown.Window)
+	// Output: [{Pods 4 15s} {Percent 100 15s}] [{Percent 100 15s}] 1m0s
+}
+
+func ExampleRecommend() {
+	// Quantities are in thousandths: 37 jobs, at a target of 5 per replica.
+	metric := algorithm.Metric{Source: algorithm.ExternalSource, Target: algorithm.Target{AverageValue: 5_000}}
+	reading := algorithm.Reading{Series: []algorithm.Milli{37_000}}
+	workload := algorithm.Workload{Scale: algorithm.Scale{Spec: 2, Status: 2}}
+	result, err := algorithm.Recommend(metric, reading, workload, algorithm.DefaultBehavior().Tolerance(), algorithm.DefaultWarmup())
+	fmt.Println(result.Replicas, err)
+	// Output: 8 <nil>
+}
+
+func ExampleController_Reconcile() {
+	in := algorithm.Input{
+		Spec: algorithm.Spec{
+			Bounds:   algorithm.Bounds{Min: 1, Max: 20},
+			Metrics:  []algorithm.Metric{{Source: algorithm.ExternalSource, Target: algorithm.Target{AverageValue: 5_000}}},
+			Behavior: new(algorithm.DefaultBehavior()),
+		},
+		Workload: algorithm.Workload{Scale: algorithm.Scale{Spec: 8, Status: 8}},
+		Readings: []algorithm.Reading{{Series: []algorithm.Milli{10_000}}}, // 10 jobs, in thousandths
+	}
+	var state algorithm.State // keeps the stabilization window between syncs
+	for _, now := range []time.Duration{0, 4 * time.Minute, 6 * time.Minute} {
+		in.Workload.Now = now
+		fmt.Println(now, algorithm.DefaultController().Reconcile(in, &state).Replicas)
+	}
+	// Output:
+	// 0s 8
+	// 4m0s 8
+	// 6m0s 2
+}

@@ -53,7 +53,8 @@ type Rules struct {
 	Tolerance float64       `json:"tolerance"`
 }
 
-// Behavior is spec.behavior of autoscaling/v2 with every default filled in.
+// Behavior is spec.behavior of autoscaling/v2 with every default filled in. A direction
+// without policies never scales: start from DefaultBehavior, or call WithDefaults.
 type Behavior struct {
 	ScaleUp   Rules `json:"scaleUp"`
 	ScaleDown Rules `json:"scaleDown"`
@@ -75,6 +76,24 @@ func DefaultBehavior() Behavior {
 			Tolerance: DefaultTolerance,
 		},
 	}
+}
+
+// WithDefaults fills in what is not set from DefaultBehavior: a whole direction, or its
+// Select and Policies. In a direction that is set, a Window or Tolerance of 0 stays 0.
+func (b Behavior) WithDefaults() Behavior {
+	defaults := DefaultBehavior()
+	return Behavior{b.ScaleUp.or(defaults.ScaleUp), b.ScaleDown.or(defaults.ScaleDown)}
+}
+
+func (r Rules) or(defaults Rules) Rules {
+	if len(r.Policies) == 0 {
+		if r.Select == "" && r.Window == 0 && r.Tolerance == 0 {
+			return defaults
+		}
+		r.Policies = defaults.Policies
+	}
+	r.Select = cmp.Or(r.Select, defaults.Select)
+	return r
 }
 
 // Tolerance gives the behavior's tolerances as one value.
