@@ -28,6 +28,8 @@ type Basis struct {
 	Tolerance     algorithm.Tolerance
 	// Lasting: a reading serves until it is too old, though a later attempt has failed.
 	Lasting bool
+	// ValueType is true if the target applies to the whole value, not to each replica.
+	ValueType bool
 }
 
 // TriggerTrace is what one trigger contributed.
@@ -91,6 +93,9 @@ func (b Basis) recommended(i int, value float64) (replicas int32, held bool) {
 		return int32(min(math.Ceil(value), math.MaxInt32)), false
 	}
 	usage, _ := algorithm.ToMilli(value) // what is on file has been checked
+	if b.ValueType {                     // an estimate: the HPA multiplies by the ready pods
+		usage = usage.Times(max(1, b.Spec))
+	}
 	return algorithm.AverageValue(usage, b.Policy.Triggers[i].Target, b.Running, b.Tolerance)
 }
 

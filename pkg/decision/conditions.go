@@ -33,7 +33,11 @@ func conditions(d Decision) []Condition {
 	}
 	switch {
 	case d.Degraded:
-		list = append(list, Condition{"Degraded", true, "StoreUnreachable", "the state store (Redis) is unavailable, so this Dashpot pod uses its local state; triggers with behavior do not scale down"})
+		message := "the state store (Redis) is unavailable, so this Dashpot pod uses its local state; triggers with behavior do not scale down"
+		if d.StoreErr != nil {
+			message += ": " + oneLine(d.StoreErr)
+		}
+		list = append(list, Condition{"Degraded", true, "StoreUnreachable", message})
 	case d.Stale:
 		list = append(list, Condition{"Degraded", true, "APIServerUnreachable", "the API server is unavailable, so Dashpot uses the last known replica count; triggers with behavior do not scale down"})
 	}
@@ -57,9 +61,9 @@ func conditions(d Decision) []Condition {
 
 // hpaFindings say what of the HPA that reads the metric is in the way, each with its fix.
 func hpaFindings(d Decision) []Condition {
-	fix := "Set in the ScaledObject, advanced.horizontalPodAutoscalerConfig:\n" + TransparentBehavior
+	fix := "Set in the ScaledObject, advanced.horizontalPodAutoscalerConfig:\n" + portableBehavior
 	if d.Native {
-		fix = "Set in its spec:\n" + TransparentBehavior
+		fix = "Set in its spec:\n" + portableBehavior
 	}
 	if d.HPA.Others {
 		fix = "The fix also affects the HPA's other metrics, so move them to Dashpot first. " + fix
@@ -71,7 +75,8 @@ func hpaFindings(d Decision) []Condition {
 	}
 	if d.Swallowed {
 		list = append(list, Condition{"SwallowedByTolerance", true, "SwallowedByTolerance",
-			fmt.Sprintf("HPA %s does not scale from %d to %d replicas, because the change is within its tolerance. %s", d.HPA.Name, d.Current, d.Replicas, fix)})
+			fmt.Sprintf("HPA %s does not scale from %d to %d replicas, because the change is within its tolerance. "+
+				"It scales once the change is larger. Kubernetes 1.35 and later also let you lower the tolerance in the HPA's behavior", d.HPA.Name, d.Current, d.Replicas)})
 	}
 	if d.CanSleep && d.HPA.CannotWake != "" {
 		list = append(list, Condition{"CannotWake", true, "CannotWake", fmt.Sprintf("HPA %s: %s", d.HPA.Name, d.HPA.CannotWake)})
@@ -128,4 +133,27 @@ func until(message string, end time.Time) string {
 		return message
 	}
 	return message + " until " + end.UTC().Format(time.RFC3339)
+}
+
+// portableBehavior is TransparentBehavior without the field that older clusters reject.
+var portableBehavior = strings.ReplaceAll(TransparentBehavior, "    tolerance: \"0\"\n", "")
+
+// warnings adds a warning if KEDA's rounding of the value changes the replica count.
+func warnings(d Decision) []string {
+	if !d.HPA.WholeNumbers || d.Err != nil || d.Basis.Policy == nil {
+		return d.Warnings
+	}
+	count := func(value algorithm.Milli) int32 {
+		if d.Basis.ValueType {
+			value = value.Times(d.Status)
+		}
+		n, _ := algorithm.AverageValue(value, whole(d.Basis.Policy.Target), d.Status, d.HPA.Tolerance)
+		return n
+	}
+	exact, rounded := count(d.Value), count(whole(d.Value))
+	if exact == rounded {
+		return d.Warnings
+	}
+	return append(slices.Clone(d.Warnings), fmt.Sprintf("KEDA before 2.17 reads integers: the metric value %v is rounded up, which gives %s instead of %d; upgrade KEDA, or use a smaller unit",
+		d.Value.Float(), replicas(rounded), exact))
 }

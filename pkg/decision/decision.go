@@ -76,6 +76,8 @@ type Decision struct {
 	Formula bool
 	// Degraded: the store did not answer; counts only rise.
 	Degraded bool
+	// StoreErr is the cause of Degraded, if it is known.
+	StoreErr error
 	// Stale: what runs is not seen, for the API server did not answer; counts only rise.
 	Stale bool
 

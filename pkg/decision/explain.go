@@ -71,7 +71,7 @@ func Explain(d Decision) Explanation {
 		Replicas: d.Replicas, Awake: d.Awake, Active: d.Active, Value: d.Value.Float(),
 		Current: d.Current, Status: d.Status, Bounds: d.Bounds,
 		Triggers: d.Basis.Triggers(), Recommended: d.Recommended,
-		Conditions: conditions(d), Warnings: d.Warnings,
+		Conditions: conditions(d), Warnings: warnings(d),
 	}
 	if d.Err != nil {
 		e.Error = d.Err.Error()

@@ -49,8 +49,10 @@ type Observation struct {
 	// OtherWakes: a trigger beside the one that asks can be work, so that a policy which
 	// cannot need not keep the workload awake. Only of KEDA's.
 	OtherWakes bool
-	// ValueType: the trigger or HPA uses metricType Value, which cannot be served.
+	// ValueType is true for metricType Value, which works in pass-through under KEDA only.
 	ValueType bool
+	// Fallback is the ScaledObject's spec.fallback, or nil.
+	Fallback *ObjectFallback
 	// Formula: KEDA computes the HPA's one metric from what all triggers send. A value that
 	// stands for a count would be computed with too. Only of KEDA's.
 	Formula bool
@@ -69,6 +71,9 @@ type HPA struct {
 	// Opaque lists what keeps it from being transparent, in words: empty if it
 	// passes counts on untouched.
 	Opaque []string
+	// WholeNumbers is true under KEDA before 2.17, which reads targets and values as
+	// integers. Both are rounded up.
+	WholeNumbers bool
 	// Selector is what it wants the metric's labels to match; empty for any. Only of a
 	// native HPA.
 	Selector string

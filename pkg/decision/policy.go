@@ -131,14 +131,6 @@ type Query interface {
 	String() string
 }
 
-// Fallback replaces the recommendation when readings have failed for long.
-type Fallback struct {
-	After    time.Duration
-	Replicas int32
-	// Static obeys Replicas even below the current count.
-	Static bool
-}
-
 // canWork reports whether any reading can be work at all. What pods use is none, as in
 // KEDA, whose workloads that have triggers of no other kind are always active.
 func (p *Policy) canWork() bool {
@@ -168,3 +160,14 @@ func (p *Policy) quiet() time.Duration { return max(p.Cooldown, p.Behavior.Scale
 // Retention is how long what a record of this policy holds may still matter. No legal window or
 // period is longer than MaxWindow.
 func (p *Policy) Retention() time.Duration { return max(p.Cooldown, algorithm.MaxWindow) }
+
+// ReadTimeout returns the longest time that a trigger needs for a read, or 0 if no query
+// has a ReadTimeout method.
+func (p *Policy) ReadTimeout() (longest time.Duration) {
+	for _, t := range p.Triggers {
+		if q, ok := t.Query.(interface{ ReadTimeout() time.Duration }); ok {
+			longest = max(longest, q.ReadTimeout())
+		}
+	}
+	return longest
+}

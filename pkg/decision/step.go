@@ -15,32 +15,6 @@ const GapLimit = 45 * time.Second
 // only make many callers of one moment compete to store the same.
 const moveResolution = 250 * time.Millisecond
 
-// Input is everything a decision depends on.
-type Input struct {
-	Key         Key
-	Policy      *Policy
-	Record      Record
-	Observation Observation
-	// Now is the store's clock. It dates the decision and the next record, and
-	// nothing is computed from it.
-	Now time.Time
-	// Elapsed is what the record's clock has to advance. Never negative.
-	Elapsed time.Duration
-	// Blind: nobody knows how much time has passed since the record was made.
-	Blind bool
-	// Lost: the store has lost what this process remembers; others may have known more.
-	Lost bool
-	// Unsure: others may have decided what the record does not show.
-	Unsure bool
-	// Outcomes are fresh readings, one per trigger; nil if the record's serve.
-	Outcomes []Outcome
-	// Unsaved: the record holds something that the store does not have yet.
-	Unsaved bool
-	// Degraded: the record is what this process remembers, for the store does not
-	// answer. Counts then only rise.
-	Degraded bool
-}
-
 // Result is a decision and what is remembered of it.
 type Result struct {
 	Decision Decision
@@ -88,6 +62,11 @@ type scratch struct {
 // Run sets Result to the decision for In.
 func (s *Stepper) Run() {
 	s.Decision, s.scratch = Decision{}, scratch{}
+	if problem := s.In.problem(); problem != "" {
+		s.Decision.Key, s.Decision.Decider, s.Decision.Err = s.In.Key, -1, fmt.Errorf("%w: %s", ErrBadInput, problem)
+		s.Record, s.Changed = s.In.Record, false
+		return
+	}
 	s.p, s.as, s.obs, s.Record = s.In.Policy, s.In.Policy.Mode(), s.In.Observation, s.In.Record
 	s.begin()
 	if s.p.Invalid != nil {
@@ -179,6 +158,7 @@ func (s *Stepper) begin() {
 	d.Key, d.Mode, d.At, d.From = s.In.Key, s.as, s.In.Now, s.Record.Time
 	d.Current, d.Status, d.Running, d.Bounds = s.current, s.status, s.obs.Spec, s.bounds
 	d.OpenLoop, d.Degraded, d.Stale, d.Decider = s.obs.OpenLoop, s.In.Degraded, s.obs.Stale, -1
+	d.StoreErr = s.In.StoreErr
 	d.CanSleep, d.KEDACooldown, d.Formula = s.canSleep, s.obs.Cooldown, s.obs.Formula
 	d.Native, d.HPA, d.ZeroReason, d.Warnings = s.obs.Native, s.obs.HPA, s.obs.ZeroReason, s.p.Warnings
 }

@@ -50,15 +50,15 @@ func (s *Stepper) unseen() int32 {
 }
 
 // rest is the count that a workload sleeps from: its floor, or what runs if it does not shrink
-// by policy, or if the HPA would not take the last step: with a tolerance of 0.1 a floor of 50 is
-// never reached from 53.
+// by policy, or if the HPA would not take the last step: with a tolerance of 0.1 a policy's own
+// minimum of 50 is never reached from 53.
 func (s *Stepper) rest() int32 {
 	floor := s.floor()
 	if s.current <= floor {
 		return floor
 	}
 	fixed := s.p.Behavior.ScaleDown.Select == algorithm.SelectDisabled
-	if fixed || !s.simulated() && !algorithm.Encode(floor, s.current, s.current, s.hpaTarget(), s.obs.HPA.Tolerance).Reachable {
+	if fixed || !s.simulated() && !s.encoded(floor, s.current, s.current).Reachable {
 		return s.current
 	}
 	return floor

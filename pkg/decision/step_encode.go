@@ -1,6 +1,10 @@
 package decision
 
-import "github.com/dashpot-project/dashpot/pkg/algorithm"
+import (
+	"fmt"
+
+	"github.com/dashpot-project/dashpot/pkg/algorithm"
+)
 
 // encode finds the value to send: the count itself where the windows are ours, the
 // reading where they are the HPA's.
@@ -12,6 +16,8 @@ func (s *Stepper) encode() {
 		s.saveUp()
 		s.encodeFor(s.Decision.Replicas, target)
 	case s.obs.Native && !s.Decision.Awake: // 0
+	case s.Decision.Fallback && s.obs.ValueType:
+		s.Decision.Value = target.Times(s.desired) / algorithm.Milli(max(1, s.current))
 	case s.Decision.Fallback:
 		s.Decision.Value = target.Times(s.desired)
 	default:
@@ -31,7 +37,8 @@ func (s *Stepper) encodeReading(target algorithm.Milli) {
 		return
 	}
 	sent := s.Record.Readings[i].Value
-	if len(s.p.Triggers) > 1 || s.obs.Native || s.p.Target != s.p.Triggers[i].Target {
+	rounded := target != s.p.Target && target == whole(s.p.Target) // by KEDA before 2.17
+	if rounded || len(s.p.Triggers) > 1 || s.obs.Native || s.p.Target != s.p.Triggers[i].Target {
 		sent = sent / s.p.Triggers[i].Target.Float() * target.Float()
 	}
 	value, err := algorithm.NearestMilli(sent)
@@ -44,22 +51,47 @@ func (s *Stepper) encodeReading(target algorithm.Milli) {
 	s.Decision.Value = value
 }
 
-// encodeFor encodes a count for the HPA that reads it, as far as it is seen.
+// encodeFor sets the value that makes the HPA choose a replica count.
 func (s *Stepper) encodeFor(replicas int32, target algorithm.Milli) {
-	if s.obs.HPA.Target == 0 {
+	switch {
+	case replicas > 0 && target > algorithm.MaxMilli/algorithm.Milli(replicas): // a capped value would scale down
+		s.Decision.Err = fmt.Errorf("%w: %d replicas at a target of %v exceed the largest metric value, %v; use a larger unit for the metric",
+			ErrBadPolicy, replicas, target.Float(), algorithm.MaxMilli.Float())
+	case s.obs.HPA.Target == 0:
 		s.Decision.Value = target.Times(replicas)
-		return
+	default:
+		encoded := s.encoded(replicas, s.obs.Spec, s.obs.Status)
+		s.Decision.Value, s.Decision.Swallowed = encoded.Value, !encoded.Reachable
 	}
-	encoded := algorithm.Encode(replicas, s.obs.Spec, s.obs.Status, target, s.obs.HPA.Tolerance)
-	s.Decision.Value, s.Decision.Swallowed = encoded.Value, !encoded.Reachable
 }
+
+// encoded is algorithm.Encode for the observed HPA.
+func (s *Stepper) encoded(replicas, spec, status int32) algorithm.Encoded {
+	target, tolerance := s.hpaTarget(), s.obs.HPA.Tolerance
+	e := algorithm.Encode(replicas, spec, status, target, tolerance)
+	if s.obs.HPA.WholeNumbers && e.Reachable {
+		e.Value = whole(e.Value)
+		if got, _ := algorithm.AverageValue(e.Value, target, status, tolerance); got != replicas {
+			e = algorithm.Encoded{Value: target.Times(spec)}
+		}
+	}
+	if !e.Reachable && !s.obs.Stale && !s.outdated { // otherwise the bounds may have changed
+		if value, ok := algorithm.EncodeBound(replicas, status, target, tolerance, s.obs.Bounds); ok {
+			return algorithm.Encoded{Value: value, Reachable: true}
+		}
+	}
+	return e
+}
+
+// whole rounds up to an integer.
+func whole(m algorithm.Milli) algorithm.Milli { return (m + 999) / 1000 * 1000 }
 
 // hold keeps the count where it is because of err. A native HPA does so by itself when
 // it gets the error, and so does KEDA's where it has a formula. Where nothing runs, or nobody
 // knows what runs, there is nothing to keep and the error itself is the answer too.
 func (s *Stepper) hold(err error) {
 	kept := s.mayRun()
-	if kept <= 0 || s.obs.Native || s.obs.Formula {
+	if kept <= 0 || s.obs.Native || s.obs.Formula || s.kedaFallsBack() {
 		s.Decision.Err = err
 		return
 	}
@@ -86,6 +118,9 @@ func (s *Stepper) hpaTarget() algorithm.Milli {
 	}
 	if seen > 0 {
 		return seen
+	}
+	if s.obs.HPA.WholeNumbers {
+		return whole(s.p.Target)
 	}
 	return s.p.Target
 }

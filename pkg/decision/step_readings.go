@@ -129,7 +129,8 @@ func (s *Stepper) recommend() error {
 	}
 	s.Decision.Basis = Basis{
 		Policy: s.p, Readings: s.Record.Readings, Clock: s.now, Spec: s.obs.Spec, Running: running, Tolerance: s.p.tolerance(s.as, s.obs.HPA),
-		Lasting: s.as == PassThrough && s.current > 0 && !s.obs.Native && !s.obs.Formula,
+		Lasting:   s.as == PassThrough && s.current > 0 && !s.obs.Native && !s.obs.Formula && !s.kedaFallsBack(),
+		ValueType: s.obs.ValueType,
 	}
 	var all algorithm.Combination
 	var least int32 // that a fallback leaves
@@ -178,19 +179,4 @@ func (s *Stepper) reading(trigger int) (r Reading, ok bool, fallback *Fallback) 
 		r, ok = s.Decision.Basis.usable(trigger)
 	}
 	return r, ok, fallback
-}
-
-// dueFallback is the policy's fallback if a trigger's reads have failed for long enough, else nil.
-func (s *Stepper) dueFallback(trigger int) *Fallback {
-	f := s.p.Fallback
-	if f == nil || s.obs.Formula || !s.Record.Failing() {
-		return nil
-	}
-	r, ok := s.p.onFile(s.Record.Readings, trigger, s.obs.Spec)
-	since := max(s.Record.FailingSince, r.At) // the first that failed may have been another one's
-	// What has not been asked has not failed, and one read that fails is no outage.
-	if !ok || !r.Failed() || s.now-since < max(f.After, s.p.Interval) {
-		return nil
-	}
-	return f
 }

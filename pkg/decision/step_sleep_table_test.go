@@ -104,7 +104,7 @@ func TestStepSleeps(t *testing.T) {
 		},
 		// 50 of 53 are within the tolerance of 0.1, 50 of 56 are not.
 		{
-			"from where the HPA takes no step to the floor", both(bounded(50, 100), runs(53), tolerant, quiet(120)),
+			"from where the HPA takes no step to the floor", both(bounded(1, 100), least(50), runs(53), tolerant, quiet(120)),
 			"Replicas 53, Awake false, Active false, Value 53, Current 53, Status 53, Running 53, Bounds 50-100, Recommended 0, Stabilized 50 ReadyForNewScale, Limited 50 DesiredWithinRange, LastActive 9882, CooldownUntil 10002, Over true",
 			"stored Active false",
 		},

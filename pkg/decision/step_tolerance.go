@@ -59,5 +59,5 @@ func (s *Stepper) saving(next int32) (wait time.Duration) {
 // lands reports whether the HPA can be made to go to a count. One that is not observed is
 // taken to have no tolerance.
 func (s *Stepper) lands(replicas int32) bool {
-	return s.simulated() || algorithm.Encode(replicas, s.obs.Spec, s.obs.Status, s.hpaTarget(), s.obs.HPA.Tolerance).Reachable
+	return s.simulated() || s.encoded(replicas, s.obs.Spec, s.obs.Status).Reachable
 }

@@ -175,7 +175,7 @@ func TestStepSavesUp(t *testing.T) {
 			"stored Served 13, Highest 13",
 		},
 		{
-			"up, and never beyond the bound", both(slowly, moves(11, 11, 11, 11), onFile(100), bounded(1, 12)),
+			"up, and never beyond the bound", both(slowly, moves(11, 11, 11, 11), onFile(100), most(12)),
 			"Replicas 12, Value 11, Current 11, Status 11, Running 11, Bounds 1-12, Recommended 20, Stabilized 20 ReadyForNewScale, Limited 12 TooManyReplicas, Swallowed true",
 			"stored Served 12, Highest 12",
 		},
@@ -185,7 +185,7 @@ func TestStepSavesUp(t *testing.T) {
 			"stored Served 20, Lowest 20",
 		},
 		{
-			"below one", both(runs(19), onFile(95), least(20)),
+			"below one", both(runs(19), onFile(95), bounded(1, 30), least(20), most(20)),
 			"Replicas 20, Value 19, Current 19, Status 19, Running 19, Bounds 20-20, Recommended 19, Stabilized 19 ReadyForNewScale, Limited 20 TooFewReplicas, Swallowed true",
 			"stored Served 20, Highest 20",
 		},
