@@ -38,8 +38,9 @@ type subject struct {
 // state is a request's copy of what is known about its key.
 type state struct {
 	keystate.View
-	version Version
-	failure fetch.Failure
+	version  Version
+	failure  fetch.Failure
+	storeErr error // why the view is offline
 }
 
 var evaluations = sync.Pool{New: func() any { return new(evaluation) }}
@@ -80,6 +81,11 @@ func (v *evaluation) decide(ctx context.Context, req *Request, overQuota error) 
 	provided := req.Outcomes != nil
 	if provided && !slices.ContainsFunc(v.policy.Triggers, Trigger.NeedsWorkload) {
 		v.commit(ctx, req.Outcomes, true)
+		return
+	}
+	// KEDA starts jobs for every value it gets, so a cached one would start them twice.
+	if job := v.obs.Job && !req.ActivityOnly; job || v.readsExpireBetweenPolls() {
+		v.decideOnNewRead(ctx, job)
 		return
 	}
 	if (provided || v.shouldRead(&v.subject)) && !v.awaitRead(ctx, provided) {
@@ -127,8 +133,8 @@ func (v *evaluation) refuse(err error) {
 // unservable returns why a valid policy does not fit this object.
 func unservable(p *Policy, obs *Observation) error {
 	switch {
-	case obs.ValueType:
-		return fmt.Errorf("%w: metricType Value cannot be served: the HPA would multiply by pods that are ready at that instant; use AverageValue", ErrBadPolicy)
+	case obs.ValueType && (obs.Native || p.Mode() == Stabilised || slices.ContainsFunc(p.Triggers, Trigger.NeedsWorkload)):
+		return fmt.Errorf("%w: metricType Value cannot be served with behavior, with a cpu or memory source, or to a plain HPA; use AverageValue", ErrBadPolicy)
 	case obs.Job && p.Stabilised():
 		return fmt.Errorf("%w: behavior does not apply to a ScaledJob; remove it", ErrBadPolicy)
 	}
@@ -152,11 +158,11 @@ func (v *evaluation) load(ctx context.Context) {
 	case err == nil:
 		v.memory.update(v.key, func(s *slot, now time.Time) {
 			s.Loaded(keystate.Reply{Record: loaded.Record, Now: loaded.Now, Sent: sent}, &v.View, now)
-			v.version, v.failure = loaded.Version, s.reads.Failure
+			v.version, v.failure, v.storeErr = loaded.Version, s.reads.Failure, nil
 		})
 	case !canceled(ctx):
 		v.loadLocal()
-		v.storeFailed()
+		v.storeFailed(err)
 	}
 }
 
@@ -167,7 +173,8 @@ func (v *evaluation) loadLocal() {
 	})
 }
 
-func (v *evaluation) storeFailed() {
+func (v *evaluation) storeFailed(err error) {
+	v.storeErr = err
 	v.GoOffline()
 	v.memory.interrupted(v.key)
 }
@@ -209,7 +216,7 @@ func (v *evaluation) store(ctx context.Context) (done, conflict bool) {
 		case err != nil && canceled(ctx):
 			return true, false
 		case err != nil:
-			v.storeFailed()
+			v.storeFailed(err)
 			return false, false
 		case !swapped:
 			v.load(ctx)
@@ -233,6 +240,7 @@ func (v *evaluation) store(ctx context.Context) (done, conflict bool) {
 func (v *evaluation) stepOn(outcomes []Outcome) {
 	in := &v.step.In
 	in.Key, in.Policy, in.Observation, in.Outcomes = v.key, v.policy, v.obs, outcomes
+	in.StoreErr = v.storeErr
 	v.Fill(in)
 	v.step.Run()
 }

@@ -22,6 +22,7 @@ type Options struct {
 	// Patience is how long a request waits for a source. The default is 500 ms.
 	Patience time.Duration
 	// ReadTimeout limits a read, which continues in the background. The default is 3 s.
+	// A longer Policy.ReadTimeout takes precedence.
 	ReadTimeout time.Duration
 	// MaxPolicies limits the number of tracked policies. The default is 200,000.
 	MaxPolicies int
@@ -78,6 +79,9 @@ type Request struct {
 	// OnFile accepts cached values of a running workload up to Policy.MaxReadingAge,
 	// instead of Policy.Interval.
 	OnFile bool
+	// ActivityOnly says that the caller ignores the value. A ScaledJob, which otherwise
+	// reads on every request, may then use the cached one.
+	ActivityOnly bool
 	// Selected, if not nil, returns an error for an HPA metric selector that does not match.
 	Selected func(selector string) error
 }

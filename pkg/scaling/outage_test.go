@@ -2,7 +2,9 @@ package scaling
 
 import (
 	"errors"
+	"fmt"
 	"math"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -269,6 +271,19 @@ func TestLateBeforeSleep(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		if d := r.Evaluate(t.Context(), req); d.Active || d.Err != nil {
 			t.Errorf("woken without work, error %v: %s", d.Err, d.Why())
+		}
+	})
+}
+
+func TestStoreErrorIsInTheCondition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(4)
+		for _, readOnly := range []bool{true, false} {
+			r.store.set(func() { r.store.readOnly = readOnly })
+			conditions := fmt.Sprint(Explain(r.Evaluate(t.Context(), request("a"))).Conditions)
+			if strings.Contains(conditions, "read only") != readOnly {
+				t.Errorf("read-only %v: %s", readOnly, conditions)
+			}
 		}
 	})
 }

@@ -60,17 +60,29 @@ func (v *evaluation) readRequired() bool {
 	return v.obs.Spec == 0 && !v.obs.OpenLoop && (missing || v.Clock()-v.Record.ReadAt > v.policy.MaxReadingAge())
 }
 
-// awaitRead joins or starts a read, and reports whether it finished in time.
-func (v *evaluation) awaitRead(ctx context.Context, force bool) bool {
+// readsExpireBetweenPolls reports whether a slow source works, but KEDA polls a workload at
+// zero so rarely that the result of a background read would be too old again.
+func (v *evaluation) readsExpireBetweenPolls() bool {
+	return v.readRequired() && !v.obs.Native && len(v.Record.Readings) > 0 && !v.Record.Failing() && v.policy.ReadTimeout() > 0
+}
+
+func (v *evaluation) timeout() time.Duration { return max(v.readTimeout, v.policy.ReadTimeout()) }
+
+// startRead joins or starts a read, which outlives the request.
+func (v *evaluation) startRead(force bool) *fetch.Flight[*state] {
 	detached := &evaluation{Evaluator: v.Evaluator, subject: v.subject, state: v.state}
 	queries := v.policy.Queries(v.key.Namespace, &v.obs)
-	//nolint:contextcheck // the read outlives this request, and other requests share it
-	flight := v.reads.Join(v.flightID(), queries, v.readTimeout, func(ctx context.Context, read func() []Outcome) *state {
+	return v.reads.Join(v.flightID(), queries, v.timeout(), func(ctx context.Context, read func() []Outcome) *state {
 		if force || !detached.adoptConcurrentRead() {
 			detached.storeRead(ctx, read())
 		}
 		return &detached.state
 	})
+}
+
+// awaitRead waits briefly for a read, and reports whether it finished.
+func (v *evaluation) awaitRead(ctx context.Context, force bool) bool {
+	flight := v.startRead(force) //nolint:contextcheck // other requests share the read
 	if !v.reads.Wait(ctx, flight, v.readRequired()) {
 		return false
 	}
@@ -79,12 +91,23 @@ func (v *evaluation) awaitRead(ctx context.Context, force bool) bool {
 	return true
 }
 
+// decideOnNewRead waits for a whole read, as KEDA's own scalers do. The trigger's timeout
+// replaces the request's deadline, which is the server's own: KEDA sets none.
+func (v *evaluation) decideOnNewRead(ctx context.Context, force bool) {
+	v.state = *v.startRead(force).Await() //nolint:contextcheck // other requests share the read
+	v.Advance(time.Now())
+	v.catchUp()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), v.readTimeout)
+	defer cancel()
+	v.commit(ctx, nil, false)
+}
+
 // adoptConcurrentRead uses a read that has finished since the load, if there is one.
 func (v *evaluation) adoptConcurrentRead() bool {
 	if !v.Reliable() {
 		return false
 	}
-	var latest state
+	latest := state{storeErr: v.storeErr}
 	v.memory.update(v.key, func(s *slot, now time.Time) {
 		latest.View, latest.failure = s.Latest(&v.View, now), s.reads.Failure
 	})

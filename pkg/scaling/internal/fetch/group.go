@@ -105,6 +105,12 @@ func (g *Group[T]) Wait(ctx context.Context, f *Flight[T], required bool) bool {
 	return false
 }
 
+// Await returns the result. Only the flight's own timeout limits the wait.
+func (f *Flight[T]) Await() T {
+	<-f.done
+	return f.Result
+}
+
 func (f *Flight[T]) finished() bool {
 	select {
 	case <-f.done:
