@@ -82,8 +82,7 @@ func isTimeout(err error) bool {
 	return errors.As(err, &netErr) && netErr.Timeout()
 }
 
-// ProcessPipelineHook implements redis.Hook. Pipelines are only sent to a server
-// that a Cluster has just redirected to.
+// ProcessPipelineHook implements redis.Hook. Pipelines only follow an admitted command.
 func (b *breakerHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return next
 }

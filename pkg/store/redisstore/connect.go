@@ -1,68 +1,74 @@
 package redisstore
 
 import (
-	"time"
+	"cmp"
 
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 )
 
-const (
-	// connectTimeout ends attempts that go on after their caller has left: go-redis dials
-	// in the background. Deadlines of operations are shorter.
-	connectTimeout = time.Second
-	// plain is the version of the protocol in which a server only answers. In the other
-	// one go-redis looks for messages before each answer, which takes it a tenth of a
-	// Load.
-	plain = 2
-)
+// resp2 is the default protocol. With RESP3, go-redis checks for push messages before each
+// response, which takes a tenth of a Load.
+const resp2 = 2
 
-// connect returns a client of the target, bent to what a store promises: a command
-// is sent once, by its deadline, to a server that is known to answer. It does not
-// wait for a connection.
-func (t target) connect() redis.UniversalClient {
+// connect returns a client that sends each command once, within the timeouts and behind a
+// circuit breaker. It does not dial.
+func (t target) connect(options Options) redis.UniversalClient {
 	switch {
 	case t.sentinel != nil:
-		o := *t.sentinel
-		o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
-		orDefault(&o.DialTimeout, connectTimeout)
-		orDefault(&o.ReadTimeout, connectTimeout)
-		orDefault(&o.Protocol, plain)
-		client := redis.NewFailoverClient(&o)
-		client.AddHook(newBreakerHook())
-		return client
+		return connectSentinel(*t.sentinel, options)
 	case t.cluster != nil:
-		o := *t.cluster
-		o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
-		o.DisableRoutingPolicies = true // they would ask each server for its COMMANDs
-		o.MaintNotificationsConfig = quiet()
-		orDefault(&o.DialTimeout, connectTimeout)
-		orDefault(&o.ReadTimeout, connectTimeout)
-		orDefault(&o.Protocol, plain)
-		client := redis.NewClusterClient(&o)
-		client.OnNewNode(func(node *redis.Client) { node.AddHook(newBreakerHook()) })
-		return client
+		return connectCluster(*t.cluster, options)
 	default:
-		o := *t.single
-		o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
-		o.MaintNotificationsConfig = quiet()
-		orDefault(&o.DialTimeout, connectTimeout)
-		orDefault(&o.ReadTimeout, connectTimeout)
-		orDefault(&o.Protocol, plain)
-		client := redis.NewClient(&o)
-		client.AddHook(newBreakerHook())
-		return client
+		return connectSingle(*t.single, options)
 	}
 }
 
-// quiet spares each new connection a question that only a commercial server answers.
-func quiet() *maintnotifications.Config {
+func connectSingle(o redis.Options, options Options) *redis.Client {
+	o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
+	o.Protocol, o.PipelinePoolSize = cmp.Or(o.Protocol, resp2), -1
+	o.DialTimeout, o.ReadTimeout = cmp.Or(o.DialTimeout, options.ConnectTimeout), options.Timeout
+	o.MaintNotificationsConfig = noMaintenanceNotifications()
+	if o.TLSConfig != nil {
+		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, []string{o.Addr}, o.DialTimeout, o.Protocol}.dial
+	}
+	client := redis.NewClient(&o)
+	addHooks(client)
+	return client
+}
+
+func connectSentinel(o redis.FailoverOptions, options Options) *redis.Client {
+	o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
+	o.Protocol, o.PipelinePoolSize = cmp.Or(o.Protocol, resp2), -1
+	o.DialTimeout, o.ReadTimeout = cmp.Or(o.DialTimeout, options.ConnectTimeout), options.Timeout
+	if o.TLSConfig != nil {
+		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, o.SentinelAddrs, o.DialTimeout, o.Protocol}.dial
+	}
+	client := redis.NewFailoverClient(&o)
+	addHooks(client)
+	return client
+}
+
+func connectCluster(o redis.ClusterOptions, options Options) *redis.ClusterClient {
+	o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
+	o.Protocol, o.PipelinePoolSize = cmp.Or(o.Protocol, resp2), -1
+	o.DialTimeout, o.ReadTimeout = cmp.Or(o.DialTimeout, options.ConnectTimeout), options.Timeout
+	o.DisableRoutingPolicies = true // they need the COMMAND permission
+	o.MaintNotificationsConfig = noMaintenanceNotifications()
+	if o.TLSConfig != nil {
+		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, o.Addrs, o.DialTimeout, o.Protocol}.dial
+	}
+	client := redis.NewClusterClient(&o)
+	client.OnNewNode(addHooks)
+	return client
+}
+
+func addHooks(server *redis.Client) {
+	server.AddHook(newBreakerHook())
+	server.AddHook(clockHook{server})
+}
+
+// noMaintenanceNotifications saves each new connection a command that few servers support.
+func noMaintenanceNotifications() *maintnotifications.Config {
 	return &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}
-}
-
-// orDefault sets what the URL leaves open.
-func orDefault[T comparable](option *T, value T) {
-	if *option == *new(T) {
-		*option = value
-	}
 }

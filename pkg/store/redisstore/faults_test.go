@@ -35,7 +35,7 @@ func TestKillAndRestart(t *testing.T) {
 
 func TestSuspendedServer(t *testing.T) {
 	server := redistest.Start(t)
-	store := open(t, server.URL(), defaultTimeout)
+	store := open(t, server.URL(), DefaultTimeout)
 	eventually(t, "the first increment", func() error { _, err := increment(t.Context(), store); return err })
 
 	server.Suspend()
@@ -52,7 +52,7 @@ func TestSuspendedServer(t *testing.T) {
 // the server goes on. Its error means "perhaps"; it must not undo a later swap.
 func TestLostAnswer(t *testing.T) {
 	server := redistest.Start(t)
-	store, patientStore := open(t, server.URL(), defaultTimeout), open(t, server.URL(), patient)
+	store, patientStore := open(t, server.URL(), DefaultTimeout), open(t, server.URL(), patient)
 	mustIncrement(t, patientStore, 1)
 	eventually(t, "a connection", func() error { return store.Ready(t.Context()) })
 	before := load(t, patientStore)
@@ -149,7 +149,7 @@ func TestSentinelFailover(t *testing.T) {
 func TestClusterNodeThatHangsBarsNoOther(t *testing.T) {
 	t.Parallel()
 	cluster := redistest.StartCluster(t, redistest.WithArgs("--cluster-node-timeout", "600000"))
-	store := open(t, "redis-cluster://"+strings.Join(cluster.Addrs(), ","), defaultTimeout)
+	store := open(t, "redis-cluster://"+strings.Join(cluster.Addrs(), ","), DefaultTimeout)
 	keys := make(map[string]scaling.Key) // by the address of their node
 	for i := 0; len(keys) < len(cluster.Nodes); i++ {
 		key := scaling.Key{Record: fmt.Sprint(i)}

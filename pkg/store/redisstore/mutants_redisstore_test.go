@@ -57,13 +57,12 @@ func TestClientsAreBent(t *testing.T) {
 		return fmt.Sprintf("retries %d, dials %d, protocol %d, contexts %v, silent %v, dial %v, read %v", retries, dials, protocol, contexts, silent, dial, read)
 	}
 	for url, want := range map[string]string{
-		"redis://a?protocol=3": promised(0, 1, 3, true, true, time.Second, time.Second),
-		"redis://a":            promised(0, 1, 2, true, true, time.Second, time.Second),
-		"redis://a?dial_timeout=2s&read_timeout=3s":       promised(0, 1, 2, true, true, 2*time.Second, 3*time.Second),
-		"redis-cluster://a,b":                             promised(-1, 1, 2, true, true, time.Second, time.Second),
-		"redis-cluster://a?dial_timeout=2s":               promised(-1, 1, 2, true, true, 2*time.Second, time.Second),
-		"redis-sentinel://a?master=m":                     promised(0, 1, 2, true, true, time.Second, time.Second),
-		"redis-sentinel://a,b?master=m&read_timeout=1m0s": promised(0, 1, 2, true, true, time.Second, time.Minute),
+		"redis://a?protocol=3": promised(0, 1, 3, true, true, 2*time.Second, DefaultTimeout),
+		"redis://a":            promised(0, 1, 2, true, true, 2*time.Second, DefaultTimeout),
+		"redis://a?dial_timeout=4s&read_timeout=3s": promised(0, 1, 2, true, true, 4*time.Second, DefaultTimeout),
+		"redis-cluster://a,b":                       promised(-1, 1, 2, true, true, 2*time.Second, DefaultTimeout),
+		"redis-cluster://a?dial_timeout=4s":         promised(-1, 1, 2, true, true, 4*time.Second, DefaultTimeout),
+		"redis-sentinel://a?master=m":               promised(0, 1, 2, true, true, 2*time.Second, DefaultTimeout),
 	} {
 		store, err := Open(url, Options{Instance: "prod"})
 		if err != nil {
@@ -158,14 +157,7 @@ func checkQuiet(t *testing.T, url string, c *maintnotifications.Config) {
 func TestEveryClientHasABreaker(t *testing.T) {
 	addr := stoppedServer(t)
 	for _, url := range []string{"redis://" + addr, "redis-sentinel://" + addr + "?master=m", "redis-cluster://" + addr} {
-		store, text := open(t, url, patient), ""
-		for range 20 {
-			_, err := store.Load(t.Context(), jobs)
-			text += fmt.Sprintln(err)
-		}
-		if !strings.Contains(text, "circuit breaker open") {
-			t.Errorf("%s: all are sent:\n%s", url, text)
-		}
+		awaitOpenBreaker(t, open(t, url, patient), jobs)
 	}
 }
 

@@ -14,8 +14,7 @@ import (
 const pokeChannel = "dashpot:poke"
 
 const (
-	// pokeTimeout ends an attempt to send one. No decision waits for it, so it may take
-	// longer than those.
+	// pokeTimeout is the least time allowed for publishing, which no decision waits for.
 	pokeTimeout = time.Second
 	// pokeSilence is how long a subscription may be silent before it has to answer a
 	// ping, which it must do in as long again.
@@ -33,8 +32,8 @@ func (s *Store) Publish(ctx context.Context, namespace, name string) error {
 	if _, _, ok := parsePoke(payload); !ok {
 		return fmt.Errorf("activation request %q: expected NAMESPACE/NAME, using a-z, 0-9, dots and dashes", payload)
 	}
-	err := within(ctx, pokeTimeout, func(ctx context.Context) error {
-		return s.client.Publish(ctx, pokeChannel, payload).Err()
+	err := s.doIdempotent(ctx, max(pokeTimeout, s.operationTimeout()), func(ctx context.Context) error {
+		return s.pubsub.Publish(ctx, pokeChannel, payload).Err()
 	})
 	if err != nil {
 		return fmt.Errorf("publish activation request for %s: %w", payload, err)
@@ -60,7 +59,7 @@ func (s *Store) Subscribe(ctx context.Context, poked func(namespace, name string
 // listen is the life of one subscription. It returns when the connection is lost or
 // ctx ends.
 func (s *Store) listen(ctx context.Context, poked func(namespace, name string)) {
-	subscription := s.client.Subscribe(ctx, pokeChannel)
+	subscription := s.pubsub.Subscribe(ctx, pokeChannel)
 	hangUp := func() { _ = subscription.Close() } // fails only when closed already
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)() // a read does not look at ctx
@@ -75,6 +74,9 @@ func (s *Store) listen(ctx context.Context, poked func(namespace, name string)) 
 					poked(namespace, name)
 				}
 			}
+		case isReply(err):
+			_ = s.explain(ctx, err) // logs a missing permission, for example
+			return
 		case pinged || !isTimeout(err) || subscription.Ping(ctx) != nil:
 			return
 		default:

@@ -135,7 +135,7 @@ func TestSubscriberIgnoresNonsense(t *testing.T) {
 
 func TestSubscriberSurvivesRestarts(t *testing.T) {
 	server := redistest.Start(t)
-	from := open(t, server.URL(), defaultTimeout)
+	from := open(t, server.URL(), DefaultTimeout)
 	heard := subscribe(t, open(t, server.URL(), patient))
 	for _, name := range []string{"one", "two", "three"} {
 		pokeUntilHeard(t, from, "before-"+name, heard)
@@ -146,7 +146,7 @@ func TestSubscriberSurvivesRestarts(t *testing.T) {
 }
 
 func TestPublishRefusesWhatNobodyWouldHear(t *testing.T) {
-	store := open(t, "redis://"+stoppedServer(t), defaultTimeout)
+	store := open(t, "redis://"+stoppedServer(t), DefaultTimeout)
 	for _, object := range [][2]string{{"", "worker"}, {"shop", ""}, {"shop", "a/b"}, {"shop", "a b"}} {
 		err := store.Publish(t.Context(), object[0], object[1])
 		if err == nil || !strings.Contains(err.Error(), "NAMESPACE/NAME") {

@@ -137,7 +137,7 @@ func rewire(t *testing.T, client redis.UniversalClient, addr, proxied string) re
 	if err := client.Close(); err != nil {
 		t.Fatal(err)
 	}
-	return target{cluster: &options}.connect()
+	return target{cluster: &options}.connect(Options{Timeout: patient})
 }
 
 // stoppedServer returns an address that refuses connections.

@@ -14,10 +14,14 @@
 package redisstore
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -26,29 +30,46 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
-// defaultTimeout is some 100 times what Redis needs within one network, and a tenth
-// of what a caller of the evaluator is willing to wait.
-const defaultTimeout = 50 * time.Millisecond
+// Defaults of Options.
+const (
+	DefaultTimeout        = 50 * time.Millisecond
+	DefaultConnectTimeout = 2 * time.Second
+)
 
-// Options configure a Store.
+// Options configure a Store. Only Instance is required.
 type Options struct {
-	// Instance separates users of one Redis, such as two clusters. Required.
+	// Instance separates users of one Redis, such as two clusters.
 	Instance string
-	// Timeout is the deadline of each operation, connecting included; 50 ms if zero.
+	// Timeout limits each round trip. An operation that has to connect first may take eight
+	// times as long, but at most one second longer.
 	Timeout time.Duration
+	// ConnectTimeout limits DNS, TCP and TLS for a new connection. The URL parameter
+	// dial_timeout takes precedence.
+	ConnectTimeout time.Duration
+	TLS            TLSOptions
+	// Logger receives the text of Redis' error responses, which returned errors omit.
+	Logger *slog.Logger
+}
+
+func (o Options) withDefaults() Options {
+	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
+	o.ConnectTimeout = cmp.Or(o.ConnectTimeout, DefaultConnectTimeout)
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	return o
 }
 
 // Store is a scaling.Store in Redis. It is safe for concurrent use.
 type Store struct {
 	client   redis.UniversalClient
+	pubsub   redis.UniversalClient // has a longer timeout
 	instance string
 	timeout  time.Duration
 	decoded  *decoded
+	log      *slog.Logger
+	logged   *recent.Map[string, struct{}]
+	// pipelineTime is set once the server has rejected TIME inside a script.
+	pipelineTime atomic.Bool
 }
-
-// errSlow is the cause of an operation's end when its own deadline passed, and not
-// the caller's.
-var errSlow = errors.New("timed out waiting for Redis")
 
 // Open returns a store in the Redis that a URL names:
 //
@@ -64,39 +85,37 @@ var errSlow = errors.New("timed out waiting for Redis")
 // and others.
 //
 // It connects on first use, so it fails only for a bad URL, naming the part and never
-// the password, or bad options; [Store.Ready] tells whether Redis answers.
+// the password, or bad options; [Store.Ready] checks the server.
 func Open(url string, o Options) (*Store, error) {
 	if o.Instance == "" {
 		return nil, errors.New("instance is empty; set a name that is unique among the installations sharing this Redis")
 	}
-	if o.Timeout == 0 {
-		o.Timeout = defaultTimeout
-	}
-	if o.Timeout < time.Millisecond {
-		return nil, fmt.Errorf("timeout is %s; it must be at least 1ms, or 0 for %s", o.Timeout, defaultTimeout)
+	o = o.withDefaults()
+	if min(o.Timeout, o.ConnectTimeout) < time.Millisecond {
+		return nil, fmt.Errorf("--redis-timeout is %s and --redis-connect-timeout is %s; each must be at least 1ms", o.Timeout, o.ConnectTimeout)
 	}
 	target, err := parseURL(url)
 	if err != nil {
 		return nil, err
 	}
+	if err := o.TLS.validate(strings.HasPrefix(url, "rediss")); err != nil {
+		return nil, err
+	}
+	return newStore(target, o), nil
+}
+
+func newStore(t target, o Options) *Store {
+	pubsub := o
+	pubsub.Timeout = max(o.Timeout, pokeTimeout)
 	return &Store{
-		client: target.connect(), instance: o.Instance, timeout: o.Timeout,
-		decoded: recent.New[string, *versioned](decodedFor),
-	}, nil
+		client: t.connect(o), pubsub: t.connect(pubsub), instance: o.Instance, timeout: o.Timeout, log: o.Logger,
+		decoded: recent.New[string, *versioned](decodedFor), logged: recent.New[string, struct{}](time.Minute),
+	}
 }
 
 // Close closes all connections. A running Subscribe then fails to reconnect until
 // its context ends.
-func (s *Store) Close() error { return s.client.Close() }
-
-// Ready returns nil if Redis answers, and why not otherwise. Of a Cluster it asks one
-// node.
-func (s *Store) Ready(ctx context.Context) error {
-	if err := within(ctx, s.timeout, func(ctx context.Context) error { return s.client.Ping(ctx).Err() }); err != nil {
-		return fmt.Errorf("ping Redis: %w", err)
-	}
-	return nil
-}
+func (s *Store) Close() error { return errors.Join(s.client.Close(), s.pubsub.Close()) }
 
 // Load implements scaling.Store. Bytes that this release cannot read, a newer layout
 // included, count as no record, but have a version and can be swapped over: a lost
@@ -109,8 +128,8 @@ func (s *Store) Load(ctx context.Context, key scaling.Key) (*scaling.Loaded, err
 		known = &versioned{}
 	}
 	var reply any
-	err := within(ctx, s.timeout, func(ctx context.Context) (err error) {
-		reply, err = loadScript.run(ctx, s.client, name, string(known.version))
+	err := s.doIdempotent(ctx, s.operationTimeout(), func(ctx context.Context) (err error) {
+		reply, err = s.runLoad(ctx, name, string(known.version))
 		return err
 	})
 	var loaded *scaling.Loaded
@@ -138,7 +157,7 @@ func (s *Store) Swap(ctx context.Context, key scaling.Key, version scaling.Versi
 	}
 	name, stored := s.redisKey(key), &versioned{scaling.Version(rand.Text()), &next}
 	var swapped bool
-	err = within(ctx, s.timeout, func(ctx context.Context) error {
+	err = s.do(ctx, s.operationTimeout(), func(ctx context.Context) error {
 		reply, err := swapScript.run(ctx, s.client, name, string(version), data, string(stored.version), ttl.Milliseconds())
 		swapped = reply == int64(1)
 		return err
@@ -150,18 +169,4 @@ func (s *Store) Swap(ctx context.Context, key scaling.Key, version scaling.Versi
 		s.decoded.Put(name, stored)
 	}
 	return swapped, nil
-}
-
-// within runs an operation against its deadline, and says if it was that which passed.
-func within(ctx context.Context, timeout time.Duration, operation func(context.Context) error) error {
-	limited, cancel := context.WithTimeoutCause(ctx, timeout, errSlow)
-	defer cancel()
-	err := limited.Err()
-	if err == nil {
-		err = operation(limited)
-	}
-	if err != nil && errors.Is(context.Cause(limited), errSlow) {
-		return fmt.Errorf("%w (%s): %w", errSlow, timeout, err)
-	}
-	return err
 }

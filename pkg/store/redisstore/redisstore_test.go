@@ -1,6 +1,7 @@
 package redisstore
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -61,7 +62,13 @@ func conformance(t *testing.T, url string) {
 
 func open(tb testing.TB, url string, timeout time.Duration) *Store {
 	tb.Helper()
-	store, err := Open(url, Options{Instance: tb.Name(), Timeout: timeout})
+	return openWith(tb, url, Options{Timeout: timeout})
+}
+
+func openWith(tb testing.TB, url string, o Options) *Store {
+	tb.Helper()
+	o.Instance, o.Timeout, o.ConnectTimeout = tb.Name(), cmp.Or(o.Timeout, patient), patient
+	store, err := Open(url, o)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -130,6 +137,7 @@ func TestOneRoundTripEach(t *testing.T) {
 	proxy := startProxy(t, server.Addr())
 	store := open(t, "redis://"+proxy.addr+"?pool_size=1", patient)
 	mustIncrement(t, store, 1) // connects, and teaches Redis the scripts
+	wantError(t, store.Publish(t.Context(), "shop", "worker"), "")
 	version := load(t, store).Version
 	for _, test := range []struct {
 		name      string

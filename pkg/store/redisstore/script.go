@@ -14,9 +14,11 @@ import (
 // script is Lua that Redis knows by its hash after the first call.
 type script struct {
 	text, hash string
+	// appendTime adds the response of a separate TIME to the list that the script returns.
+	appendTime bool
 }
 
-func newScript(text string) script { return script{text, redis.NewScript(text).Hash()} }
+func newScript(text string) script { return script{text: text, hash: redis.NewScript(text).Hash()} }
 
 // loadScript takes a version that the caller has the record of. It answers {record,
 // version, {seconds, microseconds}}, of one moment, without the record if it is that one.
@@ -51,19 +53,25 @@ func (once) NoRetry() bool { return true }
 // it: at first, and after a restart, a failover or SCRIPT FLUSH. A server that does
 // not know it has not run it, so the second call is the first to run.
 func (s script) run(ctx context.Context, client redis.UniversalClient, key string, args ...any) (any, error) {
-	reply, err := call(ctx, client, "evalsha", s.hash, key, args)
+	reply, err := s.call(ctx, client, "evalsha", s.hash, key, args)
 	if redis.HasErrorPrefix(err, "NOSCRIPT") {
-		reply, err = call(ctx, client, "eval", s.text, key, args)
+		reply, err = s.call(ctx, client, "eval", s.text, key, args)
 	}
 	return reply, err
 }
 
-func call(ctx context.Context, client redis.UniversalClient, command, script, key string, args []any) (any, error) {
-	cmd := once{redis.NewCmd(ctx, append([]any{command, script, 1, key}, args...)...)}
+func (s script) call(ctx context.Context, client redis.UniversalClient, command, body, key string, args []any) (any, error) {
+	cmd := once{redis.NewCmd(ctx, append([]any{command, body, 1, key}, args...)...)}
+	if s.appendTime {
+		timed := timedCmd{cmd, redis.NewCmd(ctx, "time")}
+		err := client.Process(ctx, timed)
+		fields, _ := cmd.Val().([]any) // parseLoaded checks the shape
+		return append(fields, timed.clock.Val()), err
+	}
 	if err := client.Process(ctx, cmd); err != nil {
 		return nil, err
 	}
-	return cmd.Val(), nil
+	return cmd.Result() // after an ASK redirect, Process reports only the result of ASKING
 }
 
 // parseLoaded reads the answer of loadScript to one who knew a version.

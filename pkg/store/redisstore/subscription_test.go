@@ -57,7 +57,7 @@ func subscription(t *testing.T, deaf bool, test func(c *channel)) {
 
 // store is one in that Redis.
 func (c *channel) store() *Store {
-	return &Store{client: target{single: &redis.Options{Dialer: c.dial}}.connect()}
+	return newStore(target{single: &redis.Options{Dialer: c.dial}}, Options{}.withDefaults())
 }
 
 func (c *channel) poked(string, string) {
@@ -206,7 +206,7 @@ func TestAPokeIsGivenUpAfterASecond(t *testing.T) {
 		c := &channel{t: t, born: time.Now(), deaf: true}
 		store := c.store()
 		err := store.Publish(t.Context(), "shop", "worker")
-		if took := time.Since(c.born); took != time.Second || !errors.Is(err, errSlow) || !strings.HasPrefix(err.Error(), "publish activation request for shop/worker: timed out waiting for Redis (1s): ") {
+		if took := time.Since(c.born); took != time.Second || !errors.Is(err, errSlow) || !strings.HasPrefix(err.Error(), "publish activation request for shop/worker: timed out waiting for Redis") {
 			t.Errorf("after %v: %v", took, err)
 		}
 		if err := store.Close(); err != nil {

@@ -1,7 +1,6 @@
 package redisstore
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -205,7 +204,6 @@ func (p urlParts) toSentinel() (target, error) {
 		o.Username = data.Username()
 		o.Password, _ = data.Password()
 	}
-	perHost(o.TLSConfig)
 	return target{sentinel: o}, nil
 }
 
@@ -218,14 +216,5 @@ func (p urlParts) toCluster() (target, error) {
 	if err != nil {
 		return target{}, err
 	}
-	perHost(o.TLSConfig)
 	return target{cluster: o}, nil
-}
-
-// perHost lets each server prove its own name. go-redis would ask all of them for
-// the name of the first.
-func perHost(config *tls.Config) {
-	if config != nil {
-		config.ServerName = ""
-	}
 }

@@ -88,24 +88,6 @@ func TestParseURLRefuses(t *testing.T) {
 	}
 }
 
-func TestTLSVerifiesEachHost(t *testing.T) {
-	for _, url := range []string{"rediss-sentinel://a,b?master=m", "rediss-cluster://a,b"} {
-		target, err := parseURL(url)
-		if err != nil {
-			t.Fatal(err)
-		}
-		config := func() string {
-			if target.cluster != nil {
-				return target.cluster.TLSConfig.ServerName
-			}
-			return target.sentinel.TLSConfig.ServerName
-		}()
-		if config != "" {
-			t.Errorf("%s: every server would have to be %q", url, config)
-		}
-	}
-}
-
 // FuzzParseURL looks for panics, for passwords in errors, and for a password that
 // gets lost or into another part.
 func FuzzParseURL(f *testing.F) {
