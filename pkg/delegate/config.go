@@ -10,7 +10,7 @@ import (
 
 const (
 	defaultGroupVersion  = "external.metrics.k8s.io/v1beta1"
-	defaultTimeout       = time.Second
+	defaultTimeout       = 5 * time.Second // above KEDA's default of 3 s for HTTP sources
 	defaultMaxConcurrent = 16
 )
 

@@ -46,7 +46,7 @@ func wired(tb testing.TB, wires ...wire) *Set {
 	var configs []Config
 	for i := range wires {
 		name := string(rune('a' + i))
-		configs = append(configs, Config{Name: name, URL: "https://" + name, Timeout: defaultTimeout, Match: Match{Metrics: []string{name + "*"}}})
+		configs = append(configs, Config{Name: name, URL: "https://" + name, Timeout: time.Second, Match: Match{Metrics: []string{name + "*"}}})
 	}
 	set := connected(tb, nil, configs...)
 	for i, w := range wires {
@@ -144,7 +144,7 @@ func TestNobodyWaitsBehindAnAttempt(t *testing.T) {
 		for range breakAfter {
 			_, _, _ = set.Get(t.Context(), "shop", "a1", nil)
 		}
-		time.Sleep(pause)
+		time.Sleep(time.Second + pause)
 		go func() { _, _, _ = set.Get(t.Context(), "shop", "a1", nil) }()
 		synctest.Wait()
 		began := time.Now()

@@ -21,11 +21,10 @@ import (
 // Plan is what a Set is made of: valid delegates, in order. nil is a plan without any.
 type Plan struct{ delegates []Config }
 
-// The limits of a delegate. A timeout stays below the pause of a breaker; and of the 2 s
-// that a request of an HPA may take, a longer one would leave nothing.
+// Limits and formats of the configuration.
 const (
 	leastTimeout  = 10 * time.Millisecond
-	mostTimeout   = 2 * time.Second
+	mostTimeout   = 30 * time.Second
 	mostAtATime   = 1000
 	nameLegal     = "a DNS label (up to 63 characters: a-z, 0-9 and inner dashes)"
 	urlLegal      = "https://HOST[:PORT][/PATH] with a port from 1 to 65535, without @, ? and #"

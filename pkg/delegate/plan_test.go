@@ -40,7 +40,7 @@ delegates:
 		t.Fatal(err)
 	}
 	want := []Config{
-		{Name: "prom", URL: "https://prometheus-adapter.monitoring", GroupVersion: "external.metrics.k8s.io/v1beta1", Timeout: time.Second, MaxConcurrent: 16},
+		{Name: "prom", URL: "https://prometheus-adapter.monitoring", GroupVersion: "external.metrics.k8s.io/v1beta1", Timeout: 5 * time.Second, MaxConcurrent: 16},
 		{
 			Name: "keda", URL: "https://keda-operator-metrics-apiserver.keda:443", CAFile: "/keda/ca.crt", ServerName: "keda", TokenFile: "/keda/token",
 			GroupVersion: "metrics.example.com/v1", Timeout: 500 * time.Millisecond, MaxConcurrent: 4,
@@ -102,7 +102,7 @@ more: 1
 --delegates-file FILE: delegates[0].caFile is 7; it must be the path of a file
 --delegates-file FILE: delegates[0].insecureSkipVerify is "yes"; it must be true or false
 --delegates-file FILE: delegates[0].groupVersion is "v1beta1"; it must be GROUP/VERSION, such as external.metrics.k8s.io/v1beta1
---delegates-file FILE: delegates[0].timeout is "5m"; it must be seconds, or a duration such as 500ms, from 10ms to 2s
+--delegates-file FILE: delegates[0].timeout is "5m"; it must be seconds, or a duration such as 500ms, from 10ms to 30s
 --delegates-file FILE: delegates[0].maxConcurrent is 0; it must be a whole number from 1 to 1000
 --delegates-file FILE: delegates[0].match.metrics is ["["]; it must be a list of name patterns, such as s0-redis-*
 --delegates-file FILE: delegates[0].match.namespaces is "shop"; it must be a list of name patterns, such as s0-redis-*
@@ -111,7 +111,7 @@ more: 1
 --delegates-file FILE: delegates[0].certFile is "c" and keyFile is ""; both must be set, or neither
 --delegates-file FILE: delegates[0].ulr is an unknown key; it must be one of name, url, caFile, serverName, insecureSkipVerify, tokenFile, certFile, keyFile, groupVersion, timeout, maxConcurrent, match
 --delegates-file FILE: delegates[1].url is "***"; it must be https://HOST[:PORT][/PATH] with a port from 1 to 65535, without @, ? and #
---delegates-file FILE: delegates[1].timeout is 0.001; it must be seconds, or a duration such as 500ms, from 10ms to 2s
+--delegates-file FILE: delegates[1].timeout is 0.001; it must be seconds, or a duration such as 500ms, from 10ms to 30s
 --delegates-file FILE: delegates[1].name is "keda", which another delegate already uses; names must be unique
 --delegates-file FILE: delegates[2].match is 5; it must be a mapping of metrics, namespaces, labels
 --delegates-file FILE: delegates[2].insecureSkipVerify is true and caFile is "ca"; set only one of them

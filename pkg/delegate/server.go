@@ -28,8 +28,9 @@ const (
 	// breakAfter consecutive failures open the circuit breaker: one for each of the HPA
 	// controller's five workers.
 	breakAfter = 5
-	// pause is the time between probes, each of which can block one of those workers.
-	pause = 5 * time.Second
+	// pause is the least time between the end of a probe, which can block one of those
+	// workers for the whole timeout, and the next.
+	pause = 4 * time.Second
 )
 
 // server is one delegate.
@@ -83,7 +84,7 @@ func connect(c Config, cluster *rest.Config) (*server, error) {
 	own.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &server{
 		Config: c, root: c.URL + "/apis/" + c.GroupVersion, client: &own, slots: make(chan struct{}, c.MaxConcurrent),
-		breaker: breaker.New(breaker.Config{Threshold: breakAfter, Pause: pause, Pacing: breaker.FromProbeStart}),
+		breaker: breaker.New(breaker.Config{Threshold: breakAfter, Pause: c.Timeout + pause, Pacing: breaker.FromProbeStart}),
 	}, nil
 }
 

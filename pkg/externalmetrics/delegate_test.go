@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/metrics/pkg/apis/external_metrics"
@@ -67,6 +68,17 @@ func TestADelegatesAnswerInFull(t *testing.T) {
 	three(recorder, nil)
 	if got.status != http.StatusOK || got.body != recorder.Body.String() {
 		t.Errorf("got  %d %s\nwant %s", got.status, got.body, recorder.Body)
+	}
+}
+
+func TestSlowDelegateOutlastsTheRequestLimit(t *testing.T) {
+	other := upstream(t, func(w http.ResponseWriter, r *http.Request) {
+		time.Sleep(requestLimit + 100*time.Millisecond)
+		three(w, r)
+	})
+	s := serve(t, Options{Others: delegates(t, "name: keda, timeout: 30s, url: '"+other.URL+"'")})
+	if list, err := s.metrics(t, "").NamespacedMetrics("shop").List("slow", labels.Everything()); err != nil || list.Items[0].Value.Value() != 3 {
+		t.Errorf("got %v, %v; want 3", list, err)
 	}
 }
 

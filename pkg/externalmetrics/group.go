@@ -12,10 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/endpoints/discovery"
+	"k8s.io/apiserver/pkg/endpoints/openapi"
 	genericserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/metrics/pkg/apis/external_metrics"
 	"k8s.io/metrics/pkg/apis/external_metrics/v1beta1"
 	"sigs.k8s.io/custom-metrics-apiserver/pkg/apiserver/installer"
+	generated "sigs.k8s.io/custom-metrics-apiserver/pkg/generated/openapi/externalmetrics"
 	"sigs.k8s.io/custom-metrics-apiserver/pkg/provider"
 	storage "sigs.k8s.io/custom-metrics-apiserver/pkg/registry/external_metrics"
 )
@@ -54,6 +56,18 @@ func newGroup(name string) (group, error) {
 	}
 	g.codecs = serializer.NewCodecFactory(g.scheme)
 	return g, nil
+}
+
+// configureOpenAPI enables OpenAPI v2 and v3. kube-apiserver downloads both from every
+// APIService and logs an error each time that fails.
+func (g group) configureOpenAPI(config *genericserver.Config) {
+	namer := openapi.NewDefinitionNamer(g.scheme)
+	v2 := genericserver.DefaultOpenAPIConfig(generated.GetOpenAPIDefinitions, namer)
+	v3 := genericserver.DefaultOpenAPIV3Config(generated.GetOpenAPIDefinitions, namer)
+	v2.Info.Title, v2.Info.Version = "Dashpot", g.version.Version
+	v2.IgnorePrefixes = []string{"/version"} // its type is not among the definitions
+	v3.Info, v3.IgnorePrefixes = v2.Info, v2.IgnorePrefixes
+	config.OpenAPIConfig, config.OpenAPIV3Config = v2, v3
 }
 
 // install serves the group: its values under namespaces/NAMESPACE/METRIC, and itself in

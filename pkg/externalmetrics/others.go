@@ -79,6 +79,8 @@ func (s shared) find(ctx context.Context, namespace, name string, selector label
 	case ctx.Value(passed{}) != nil:
 		return nil, "", toStatus(namespace, name, fmt.Errorf("%w; %w", missing, errPassed))
 	}
+	ctx, cancel := extendDeadline(ctx)
+	defer cancel()
 	list, by, err = s.others.Get(ctx, namespace, name, selector)
 	if err != nil && by == "" {
 		return nil, "", toStatus(namespace, name, fmt.Errorf("%w; %w", missing, err))

@@ -25,6 +25,8 @@ const (
 	// requestLimit ends a request, whatever it waits for. The HPA controller itself has
 	// no limit, and while one of its five workers waits, a fifth of all HPAs do.
 	requestLimit = 2 * time.Second
+	// delegateLimit replaces it for forwarded requests: it is the longest delegate timeout.
+	delegateLimit = 30 * time.Second
 	// drainLimit bounds how long requests under way may take when the server ends. Every
 	// one has its limit; only a client that does not read takes longer.
 	drainLimit = 10 * time.Second
@@ -129,13 +131,12 @@ func New(options Options) (*Server, error) {
 	return server, nil
 }
 
-// newConfig is the library's configuration without all that a server of numbers has no
-// use for: no OpenAPI, of which there is nothing to say for names that anybody may
-// choose; no metrics and profiles, which the process serves elsewhere.
+// newConfig is the library's configuration without metrics and profiles, which the process
+// serves on its HTTP port.
 func newConfig(g group, o Options) *genericserver.Config {
 	config := genericserver.NewConfig(g.codecs)
 	config.EffectiveVersion = compatibility.DefaultBuildEffectiveVersion()
-	config.SkipOpenAPIInstallation = true
+	g.configureOpenAPI(config)
 	config.EnableIndex, config.EnableMetrics, config.EnableProfiling = false, false, false
 	config.RequestTimeout = drainLimit // in this server only the time to drain; see chain
 	config.LoopbackClientConfig = &rest.Config{}
@@ -177,10 +178,25 @@ func valuesOnly(next http.Handler) http.Handler {
 	})
 }
 
+// clientContext is the key of the request's context before requestLimit was applied.
+type clientContext struct{}
+
+// extendDeadline replaces requestLimit with delegateLimit. The context still ends when the
+// client disconnects.
+func extendDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
+	extended, cancel := context.WithTimeout(context.WithoutCancel(ctx), delegateLimit)
+	client, ok := ctx.Value(clientContext{}).(context.Context)
+	if !ok {
+		client = ctx
+	}
+	stop := context.AfterFunc(client, cancel)
+	return extended, func() { stop(); cancel() }
+}
+
 // bounded gives every request its limits, and turns a panic into an error.
 func bounded(next http.Handler, log *slog.Logger) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), requestLimit)
+		ctx, cancel := context.WithTimeout(context.WithValue(r.Context(), clientContext{}, r.Context()), requestLimit)
 		defer cancel()
 		defer func() {
 			if p := recover(); p != nil {

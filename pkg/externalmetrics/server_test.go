@@ -197,12 +197,23 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-// What nobody should ask has its answer too, and OpenAPI's is the one at which the
-// aggregator asks no more.
+func TestServesOpenAPI(t *testing.T) {
+	for _, group := range []string{DefaultGroup, "external.metrics.dashpot.dev"} {
+		s, api := serve(t, Options{Group: group}), "apis/"+group+"/v1beta1"
+		for path, want := range map[string]string{
+			"/openapi/v2": api + "/namespaces/{namespace}", "/openapi/v3": api, "/openapi/v3/" + api: "ExternalMetricValueList",
+		} {
+			if got := s.request(t, client(), path, "Authorization", "Bearer alice-token"); got.status != http.StatusOK || !strings.Contains(got.body, want) {
+				t.Errorf("%s: %d %.300s; want 200 with %s", path, got.status, got.body, want)
+			}
+		}
+	}
+}
+
 func TestOddPaths(t *testing.T) {
 	s := serve(t, Options{})
 	for path, want := range map[string]int{
-		"/": 404, "/openapi/v2": 404, "/openapi/v3": 404, "/metrics": 404, "/debug/pprof/": 404, "/apis": 200,
+		"/": 404, "/metrics": 404, "/debug/pprof/": 404, "/apis": 200,
 		"/apis/external.metrics.k8s.io":                         200,
 		"/apis/external.metrics.k8s.io/v1beta1":                 200,
 		"/apis/external.metrics.k8s.io/v1beta2":                 404,
