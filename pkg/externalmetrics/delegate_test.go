@@ -72,6 +72,7 @@ func TestADelegatesAnswerInFull(t *testing.T) {
 }
 
 func TestSlowDelegateOutlastsTheRequestLimit(t *testing.T) {
+	t.Parallel()
 	other := upstream(t, func(w http.ResponseWriter, r *http.Request) {
 		time.Sleep(requestLimit + 100*time.Millisecond)
 		three(w, r)

@@ -30,7 +30,7 @@ func connectSingle(o redis.Options, options Options) *redis.Client {
 	o.DialTimeout, o.ReadTimeout = cmp.Or(o.DialTimeout, options.ConnectTimeout), options.Timeout
 	o.MaintNotificationsConfig = noMaintenanceNotifications()
 	if o.TLSConfig != nil {
-		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, []string{o.Addr}, o.DialTimeout, o.Protocol}.dial
+		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, []string{o.Addr}, o.DialTimeout}.dial
 	}
 	client := redis.NewClient(&o)
 	addHooks(client)
@@ -42,7 +42,7 @@ func connectSentinel(o redis.FailoverOptions, options Options) *redis.Client {
 	o.Protocol, o.PipelinePoolSize = cmp.Or(o.Protocol, resp2), -1
 	o.DialTimeout, o.ReadTimeout = cmp.Or(o.DialTimeout, options.ConnectTimeout), options.Timeout
 	if o.TLSConfig != nil {
-		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, o.SentinelAddrs, o.DialTimeout, o.Protocol}.dial
+		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, o.SentinelAddrs, o.DialTimeout}.dial
 	}
 	client := redis.NewFailoverClient(&o)
 	addHooks(client)
@@ -56,7 +56,7 @@ func connectCluster(o redis.ClusterOptions, options Options) *redis.ClusterClien
 	o.DisableRoutingPolicies = true // they need the COMMAND permission
 	o.MaintNotificationsConfig = noMaintenanceNotifications()
 	if o.TLSConfig != nil {
-		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, o.Addrs, o.DialTimeout, o.Protocol}.dial
+		o.Dialer = tlsDialer{o.TLSConfig, options.TLS, o.Addrs, o.DialTimeout}.dial
 	}
 	client := redis.NewClusterClient(&o)
 	client.OnNewNode(addHooks)

@@ -57,11 +57,10 @@ func (o TLSOptions) load(config *tls.Config) error {
 }
 
 type tlsDialer struct {
-	base     *tls.Config
-	options  TLSOptions
-	seeds    []string // the addresses in the URL
-	timeout  time.Duration
-	protocol int
+	base    *tls.Config
+	options TLSOptions
+	seeds   []string // the addresses in the URL
+	timeout time.Duration
 }
 
 func (d tlsDialer) dial(ctx context.Context, network, addr string) (net.Conn, error) {
@@ -79,7 +78,7 @@ func (d tlsDialer) dial(ctx context.Context, network, addr string) (net.Conn, er
 	}
 	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: d.timeout}, Config: config}
 	conn, err := dialer.DialContext(ctx, network, addr)
-	if secure, ok := conn.(*tls.Conn); ok && d.protocol == resp2 {
+	if secure, ok := conn.(*tls.Conn); ok {
 		return &checkedConn{Conn: secure}, nil
 	}
 	return conn, err
