@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
@@ -53,6 +54,8 @@ func connectCluster(o redis.ClusterOptions, options Options) *redis.ClusterClien
 	o.MaxRetries, o.DialerRetries, o.ContextTimeoutEnabled, o.DisableIdentity = -1, 1, true, true
 	o.Protocol, o.PipelinePoolSize = cmp.Or(o.Protocol, resp2), -1
 	o.DialTimeout, o.ReadTimeout = cmp.Or(o.DialTimeout, options.ConnectTimeout), options.Timeout
+	// A failed primary sends no redirect, so only a reload finds its successor.
+	o.ClusterStateReloadInterval = cmp.Or(o.ClusterStateReloadInterval, 5*time.Second)
 	o.DisableRoutingPolicies = true // they need the COMMAND permission
 	o.MaintNotificationsConfig = noMaintenanceNotifications()
 	if o.TLSConfig != nil {

@@ -80,6 +80,9 @@ func TestClientsAreBent(t *testing.T) {
 			o := client.Options()
 			got = promised(o.MaxRetries, o.DialerRetries, o.Protocol, o.ContextTimeoutEnabled, o.DisableIdentity, o.DialTimeout, o.ReadTimeout)
 			checkQuiet(t, url, o.MaintNotificationsConfig)
+			if o.ClusterStateReloadInterval != 5*time.Second {
+				t.Errorf("%s: reloads the slots every %v, want 5s", url, o.ClusterStateReloadInterval)
+			}
 			if !o.DisableRoutingPolicies {
 				t.Errorf("%s: asks each server for its COMMANDs", url)
 			}

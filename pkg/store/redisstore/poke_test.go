@@ -95,24 +95,6 @@ func pokeUntilHeard(t *testing.T, from *Store, name string, heard <-chan string)
 	})
 }
 
-func TestPokes(t *testing.T) {
-	t.Parallel()
-	group := redistest.StartSentinel(t)
-	cluster := redistest.StartCluster(t)
-	for name, url := range map[string]string{
-		"single":   group.Primary.URL(),
-		"sentinel": "redis-sentinel://" + group.Sentinel.Addr() + "?master=" + group.Name,
-		"cluster":  "redis-cluster://" + strings.Join(cluster.Addrs(), ","),
-	} {
-		t.Run(name, func(t *testing.T) {
-			from := open(t, url, patient)
-			first, second := subscribe(t, open(t, url, patient)), subscribe(t, open(t, url, patient))
-			pokeUntilHeard(t, from, "one", first)
-			pokeUntilHeard(t, from, "two", second)
-		})
-	}
-}
-
 func TestSubscriberIgnoresNonsense(t *testing.T) {
 	server := redistest.Start(t)
 	from := open(t, server.URL(), patient)

@@ -44,6 +44,13 @@ func TestConformance(t *testing.T) {
 
 func conformance(t *testing.T, url string) {
 	t.Helper()
+	t.Run("activation requests", func(t *testing.T) {
+		from := open(t, url, patient)
+		wantError(t, from.Ready(t.Context()), "")
+		first, second := subscribe(t, open(t, url, patient)), subscribe(t, open(t, url, patient))
+		pokeUntilHeard(t, from, "one", first)
+		pokeUntilHeard(t, from, "two", second)
+	})
 	storetest.Run(t, func(t *testing.T) storetest.Fixture {
 		t.Helper()
 		store, replica := open(t, url, patient), open(t, url, patient)
