@@ -24,6 +24,7 @@ const (
 
 type laneKey struct {
 	server string
+	query  string // see probe.query
 	kind   laneKind
 }
 
@@ -42,7 +43,7 @@ func (w *Watcher) enqueue(p *probe, kind laneKind) {
 		return
 	}
 	p.queued[kind] = true
-	key := laneKey{p.server, kind}
+	key := laneKey{p.server, p.query, kind}
 	l, ok := w.lanes[key]
 	if !ok {
 		l = &lane{key: key}
@@ -59,7 +60,11 @@ func (w *Watcher) serve(ctx context.Context, l *lane) {
 		if len(batch) == 0 {
 			return
 		}
-		bounded, cancel := context.WithTimeout(ctx, w.options.ReadTimeout)
+		timeout := w.options.ReadTimeout
+		for _, p := range batch {
+			timeout = max(timeout, p.stream.readTimeout)
+		}
+		bounded, cancel := context.WithTimeout(ctx, timeout)
 		outcomes := w.source.Read(bounded, queriesOf(batch))
 		cancel()
 		w.take(ctx, l.key.kind, batch, outcomes)

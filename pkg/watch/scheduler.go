@@ -67,6 +67,9 @@ func (w *Watcher) tend(ctx context.Context, s *stream, now time.Time) {
 			w.enqueue(p, ticks)
 		}
 		w.due.set(s, earlier(w.nextTick(s, now), s.expires))
+	case s.slow && !s.known:
+		w.evaluate(ctx, s, &w.slowStarts, nil)
+		w.due.set(s, s.expires)
 	default:
 		w.evaluate(ctx, s, &w.checks, nil)
 		w.due.set(s, s.expires)

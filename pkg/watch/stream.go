@@ -10,6 +10,9 @@ import (
 type stream struct {
 	ref    scaling.Ref
 	policy *scaling.Policy
+	// readTimeout is that of the policy. slow is set if a trigger has its own lane.
+	readTimeout time.Duration
+	slow        bool
 	// probes are what to read; none if the policy cannot be followed.
 	probes []*probe
 	// outcomes has the latest answer for each trigger.
@@ -39,8 +42,11 @@ type stream struct {
 
 // probe is the triggers of one stream that live on one server.
 type probe struct {
-	stream   *stream
-	server   string
+	stream *stream
+	server string
+	// query is set for a trigger that may be slow. It gets its own lane, shared only with
+	// identical queries, because a batch returns when its slowest read does.
+	query    string
 	triggers []int
 	// queued says for each lane whether the probe waits in it.
 	queued [lanesPerServer]bool
@@ -56,25 +62,30 @@ func newStream(ref scaling.Ref, policy *scaling.Policy) *stream {
 	if policy.Invalid != nil {
 		return s
 	}
+	s.readTimeout = policy.ReadTimeout()
 	s.outcomes = make([]scaling.Outcome, len(policy.Triggers))
 	for i, trigger := range policy.Triggers {
 		if trigger.NeedsWorkload() { // of which nothing is known here; and it is no work
 			continue
 		}
-		p := s.probeOf(scaling.In(trigger.Query, scaling.Scope{Namespace: ref.Namespace}).Server())
+		query, lane := scaling.In(trigger.Query, scaling.Scope{Namespace: ref.Namespace}), ""
+		if trigger.Costly && s.readTimeout > 0 { // one request per query, so batching saves nothing
+			lane, s.slow = query.String(), true
+		}
+		p := s.probeOf(query.Server(), lane)
 		p.triggers = append(p.triggers, i)
 	}
 	return s
 }
 
 // probeOf returns the stream's probe of a server, a new one if need be.
-func (s *stream) probeOf(server string) *probe {
+func (s *stream) probeOf(server, query string) *probe {
 	for _, p := range s.probes {
-		if p.server == server {
+		if p.server == server && p.query == query {
 			return p
 		}
 	}
-	p := &probe{stream: s, server: server}
+	p := &probe{stream: s, server: server, query: query}
 	s.probes = append(s.probes, p)
 	return p
 }

@@ -35,7 +35,7 @@ type Options struct {
 	// Life is how long a stream stays open, give or take a tenth; 30 min. KEDA's
 	// back-off for broken streams resets only when a stream ends cleanly.
 	Life time.Duration
-	// ReadTimeout bounds one batch of reads; 3 s.
+	// ReadTimeout bounds one batch of reads, unless a policy needs longer; 3 s.
 	ReadTimeout time.Duration
 	// EvaluateTimeout bounds one evaluation; 2 s.
 	EvaluateTimeout time.Duration
@@ -72,7 +72,7 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// workers is how many evaluations run at once in each of the two pools.
+// workers is how many evaluations run at once in each pool.
 const workers = 32
 
 // Watcher watches streams. It is safe for concurrent use.
@@ -101,6 +101,8 @@ type Watcher struct {
 	// edges evaluates what may have become active, checks everything else: a flood
 	// of streams that open cannot delay an edge.
 	edges, checks pool
+	// slowStarts runs first evaluations that may wait for a slow source.
+	slowStarts pool
 }
 
 // New returns a watcher, which does nothing until it runs.
