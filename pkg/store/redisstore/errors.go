@@ -14,7 +14,7 @@ import (
 	"syscall"
 )
 
-const requiredACL = "~dashpot:* &dashpot:poke +ping +select +evalsha +eval +hget +hset +pexpire +time +publish +subscribe"
+const requiredACL = "resetchannels ~dashpot:* &dashpot:poke +ping +select +evalsha +eval +hget +hset +pexpire +time +publish +subscribe"
 
 // replies classifies error responses by a part of their text, because Redis 6 reports an
 // error inside a script as ERR followed by the original. The first match applies.

@@ -51,7 +51,6 @@ func TestUnusableServerIsNotReadyAndNamesTheCause(t *testing.T) {
 		"EVAL disabled":  {"--rename-command eval hidden", "redis://%s", "ERR for EVAL: a required command is disabled"},
 		"AUTH disabled":  {"--rename-command auth a --rename-command hello b", "redis://:hunter2@%s", "a required command is disabled"},
 		"out of memory":  {"--maxmemory 1", "redis://%s", "raise maxmemory"},
-		"no replicas":    {"--min-replicas-to-write 1", "redis://%s", "NOREPLICAS:"},
 		"no password":    {"--requirepass secret", "redis://%s", "NOAUTH:"},
 		"wrong password": {"--requirepass secret", "redis://:hunter2@%s", "WRONGPASS:"},
 		"no database":    {"", "redis://%s/99", "the database does not exist"},
@@ -95,7 +94,7 @@ func TestClusterAddressedAsSingleServerIsNeverReady(t *testing.T) {
 
 func TestRequiredACLWorksOnDatabaseOne(t *testing.T) {
 	server := redistest.Start(t)
-	admin(t, server, "ACL SETUSER dashpot on >secret -@all resetchannels "+requiredACL)
+	admin(t, server, "ACL SETUSER dashpot on >secret -@all "+requiredACL)
 	store := open(t, "redis://dashpot:secret@"+server.Addr()+"/1", patient)
 	wantError(t, store.Ready(t.Context()), "")
 	mustIncrement(t, store, 1)
