@@ -30,7 +30,7 @@ func TestAHungServerDelaysNoOther(t *testing.T) {
 		}
 		b.Watcher.mu.Lock()
 		defer b.Watcher.mu.Unlock()
-		if waiting := len(b.lanes[laneKey{"a", ticks}].probes); waiting > 2000 {
+		if waiting := len(b.lanes[laneKey{server: "a", kind: ticks}].probes); waiting > 2000 {
 			t.Errorf("%d probes wait for the hung server, want each of 2000 once at most", waiting)
 		}
 	})
