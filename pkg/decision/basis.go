@@ -11,22 +11,19 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// Basis is what the triggers' part in a decision follows from. A decision carries it
-// in place of the traces, which are made when somebody wants to see them. It is a
-// value: the policy and the readings are shared with the record, and nothing writes
-// to them.
+// Basis holds the inputs of the triggers' recommendations, so that traces can be built on
+// demand. It shares the policy and the readings, which must not be modified.
 type Basis struct {
-	// Policy is nil if no trigger was looked at.
+	// Policy is nil if no trigger was evaluated.
 	Policy *Policy
-	// Readings are those on file, Clock the moment of the decision on their clock, the
-	// record's.
+	// Readings are the cached metric values. Clock is the decision's time on the record's clock.
 	Readings []Reading
 	Clock    time.Duration
-	// Spec is the observed spec.replicas. Running is the count that the formula compares with,
-	// and Tolerance the band around it.
+	// Spec is the observed spec.replicas. Running is the replica count in the HPA formula, and
+	// Tolerance applies around it.
 	Spec, Running int32
 	Tolerance     algorithm.Tolerance
-	// Lasting: a reading serves until it is too old, though a later attempt has failed.
+	// Lasting keeps a value usable until it expires, even if a later read has failed.
 	Lasting bool
 	// ValueType is true if the target applies to the whole value, not to each replica.
 	ValueType bool
@@ -41,11 +38,11 @@ type TriggerTrace struct {
 	Value      float64 `json:"value"`
 	AgeSeconds float64 `json:"ageSeconds"`
 	Target     float64 `json:"target"`
-	// Activation is what Value has to exceed to be work; nil if none ever is.
+	// Activation is the activation threshold, or nil if the trigger cannot activate a workload.
 	Activation *float64 `json:"activation,omitempty"`
 	Active     bool     `json:"active"`
-	// Recommended is the count that this trigger alone asks for; WithinTolerance
-	// says that it is the present count because the reading is close enough.
+	// Recommended is this trigger's desired replicas. WithinTolerance is true if the tolerance
+	// held it at the current count.
 	Recommended     int32  `json:"recommended"`
 	WithinTolerance bool   `json:"withinTolerance,omitempty"`
 	Error           string `json:"error,omitempty"`
@@ -53,7 +50,7 @@ type TriggerTrace struct {
 	Note string `json:"note,omitempty"`
 }
 
-// Triggers traces every trigger, in the policy's order; nil if none was looked at.
+// Triggers returns a trace per trigger in the policy's order, or nil if none was evaluated.
 func (b Basis) Triggers() []TriggerTrace {
 	if b.Policy == nil {
 		return nil
@@ -68,10 +65,10 @@ func (b Basis) Triggers() []TriggerTrace {
 func (b Basis) trace(i int) TriggerTrace {
 	t := b.Policy.Triggers[i]
 	trace := TriggerTrace{Type: t.Type, Query: t.Query.String(), Target: t.Target.Float(), Error: b.fault(i)}
-	if t.canWork() {
+	if t.canActivate() {
 		trace.Activation = &t.Activation
 	}
-	if r, ok := b.Policy.onFile(b.Readings, i, b.Spec); ok && r.Known {
+	if r, ok := b.Policy.cached(b.Readings, i, b.Spec); ok && r.Known {
 		trace.Known, trace.Value, trace.AgeSeconds, trace.Note = true, r.Value, (b.Clock - r.At).Seconds(), r.Note
 	}
 	if _, ok := b.usable(i); ok {
@@ -81,27 +78,27 @@ func (b Basis) trace(i int) TriggerTrace {
 	return trace
 }
 
-// usable is the reading on file for a trigger if it can be decided on.
+// usable returns a trigger's cached value, and whether a decision may use it.
 func (b Basis) usable(i int) (Reading, bool) {
-	r, ok := b.Policy.onFile(b.Readings, i, b.Spec)
+	r, ok := b.Policy.cached(b.Readings, i, b.Spec)
 	return r, ok && r.Known && (b.Lasting || !r.Failed()) && b.Clock-r.At <= b.Policy.MaxReadingAge()
 }
 
-// recommended is what the formula makes of a usable reading of a trigger.
+// recommended returns a trigger's desired replicas for a usable value.
 func (b Basis) recommended(i int, value float64) (replicas int32, held bool) {
 	if b.Policy.Triggers[i].Counts {
 		return int32(min(math.Ceil(value), math.MaxInt32)), false
 	}
-	usage, _ := algorithm.ToMilli(value) // what is on file has been checked
+	usage, _ := algorithm.ToMilli(value) // validated before it was cached
 	if b.ValueType {                     // an estimate: the HPA multiplies by the ready pods
 		usage = usage.Times(max(1, b.Spec))
 	}
 	return algorithm.AverageValue(usage, b.Policy.Triggers[i].Target, b.Running, b.Tolerance)
 }
 
-// fault is why a trigger's reading cannot be decided on; empty if it can.
+// fault returns why a trigger's value is unusable, or "".
 func (b Basis) fault(i int) string {
-	r, ok := b.Policy.onFile(b.Readings, i, b.Spec)
+	r, ok := b.Policy.cached(b.Readings, i, b.Spec)
 	query := b.Policy.Triggers[i].Query
 	switch {
 	case ok && r.Error != "":
@@ -114,8 +111,7 @@ func (b Basis) fault(i int) string {
 	return ""
 }
 
-// notReadError is ErrNotRead of every trigger that has a fault, in words when somebody
-// asks.
+// notReadError wraps ErrNotRead for all failed triggers. It builds its message lazily.
 type notReadError struct{ basis Basis }
 
 func (e *notReadError) Error() string {
@@ -130,19 +126,18 @@ func (e *notReadError) Error() string {
 
 func (*notReadError) Unwrap() error { return ErrNotRead }
 
-// Outcome is one answer of a source: a finite value that is not negative, or the
-// reason why there is none, which names what was to be read.
+// Outcome is the result of one read: a finite, non-negative value, or an error that names
+// the query.
 type Outcome struct {
 	Value float64
-	// Spec is the spec.replicas of the workload that the query was asked for. The
-	// evaluator sets it.
+	// Spec is the workload's spec.replicas at the time of the read. The evaluator sets it.
 	Spec int32
-	// Note tells a user something about Value that the number does not; usually empty.
+	// Note is an optional remark about Value for the user.
 	Note string
 	Err  error
 }
 
-// Fault is why there is no value to go by; nil if there is one.
+// Fault returns an error if the read failed or its value is invalid.
 func (o Outcome) Fault() error {
 	if o.Err != nil {
 		return o.Err
@@ -151,5 +146,5 @@ func (o Outcome) Fault() error {
 	return err
 }
 
-// ErrNoData is wrapped by an outcome whose source answered without a number.
+// ErrNoData is wrapped by Outcome.Err if the source responded without a value.
 var ErrNoData = errors.New("no data")

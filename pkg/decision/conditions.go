@@ -11,8 +11,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// Condition is one finding, with the HPA's own type and reason words where the HPA
-// has them.
+// Condition is a status condition. It uses the HPA's types and reasons where they exist.
 type Condition struct {
 	Type    string `json:"type"`
 	Status  bool   `json:"status"`
@@ -44,7 +43,7 @@ func conditions(d Decision) []Condition {
 	if d.OpenLoop {
 		list = append(list, Condition{"OpenLoop", true, "NotObserved", "Dashpot does not watch the cluster, and assumes that its last decision was applied"})
 	}
-	list = append(list, hpaFindings(d)...)
+	list = append(list, hpaConditions(d)...)
 	if errors.Is(d.Err, ErrAmbiguousTarget) {
 		list = append(list, Condition{"AmbiguousTarget", true, "AmbiguousTarget", oneLine(d.Err)})
 	}
@@ -59,8 +58,8 @@ func conditions(d Decision) []Condition {
 	return list
 }
 
-// hpaFindings say what of the HPA that reads the metric is in the way, each with its fix.
-func hpaFindings(d Decision) []Condition {
+// hpaConditions reports problems of the HPA that reads the metric, each with its fix.
+func hpaConditions(d Decision) []Condition {
 	fix := "Set in the ScaledObject, advanced.horizontalPodAutoscalerConfig:\n" + portableBehavior
 	if d.Native {
 		fix = "Set in its spec:\n" + portableBehavior
@@ -91,7 +90,7 @@ func hpaFindings(d Decision) []Condition {
 	return list
 }
 
-// String is a list in words: a, b and c.
+// String formats the names as "a, b and c".
 func (o Owners) String() string {
 	parts := slices.Clone(o.Names)
 	if o.More > 0 {
@@ -104,7 +103,7 @@ func (o Owners) String() string {
 	return strings.Join(parts[:last], ", ") + " and " + parts[last]
 }
 
-// stranded says whose zero a workload is at that its HPA does not wake, and the fix.
+// stranded explains why the HPA will not scale from zero, and the fix.
 func (d Decision) stranded() string {
 	if d.Stranded == LostCondition {
 		return fmt.Sprintf("HPA %s scaled to zero, but lost its ScaledToZero condition, so it will not scale from zero. "+
@@ -115,7 +114,7 @@ func (d Decision) stranded() string {
 		"Set replicas of the scale target to 1 or more, and the HPA takes over", d.HPA.Name)
 }
 
-// scalingActive says with upstream's reasons whether the triggers could be used.
+// scalingActive reports whether the triggers were usable, with the HPA's reasons.
 func scalingActive(d Decision) Condition {
 	err := cmp.Or(d.Err, d.Held)
 	if d.Fallback {
@@ -127,7 +126,7 @@ func scalingActive(d Decision) Condition {
 	return Condition{"ScalingActive", true, "ValidMetricFound", fmt.Sprintf("%s needs %s", d.decider(), replicas(d.Recommended))}
 }
 
-// until adds when something ends by itself, where it does.
+// until appends the end time, if there is one.
 func until(message string, end time.Time) string {
 	if end.IsZero() {
 		return message

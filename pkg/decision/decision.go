@@ -10,111 +10,104 @@ import (
 // Mode is what a policy's decisions are used for.
 type Mode string
 
-// The modes. A shadow decides and reports, but sends what pass-through would.
+// The values of Mode. Shadow decides and reports, but sends the pass-through value.
 const (
 	PassThrough Mode = "pass-through"
 	Stabilised  Mode = "stabilised"
 	Shadow      Mode = "shadow"
 )
 
-// Stranded is why a native HPA does not wake a workload; empty if it would.
+// Stranded is why a plain HPA will not scale a workload from zero. It is empty if it will.
 type Stranded string
 
-// An HPA wakes only what it knows to have put to zero itself, by its condition
-// ScaledToZero.
+// The values of Stranded. An HPA scales from zero only if its ScaledToZero condition is true.
 const (
-	// ForeignZero: somebody else wrote the zero.
+	// ForeignZero means that another client set replicas to 0.
 	ForeignZero Stranded = "NotByHPA"
-	// LostCondition: the HPA wrote it, and what it noted of that is gone.
+	// LostCondition means that the HPA scaled to zero, but lost the condition.
 	LostCondition Stranded = "ConditionLost"
 )
 
-// Errors that a Decision may carry, to be told apart with errors.Is.
+// Errors that a Decision may wrap. Test for them with errors.Is.
 var (
-	// ErrBadPolicy: the policy cannot be followed; the user has to mend it.
+	// ErrBadPolicy means that the user has to fix the policy.
 	ErrBadPolicy = errors.New("invalid policy")
-	// ErrNotRead: a trigger could not be read.
+	// ErrNotRead means that a trigger could not be read.
 	ErrNotRead = errors.New("trigger not read")
-	// ErrTooMany: the process has as many as it takes on, of policies or of streams; who
-	// has one keeps it.
+	// ErrTooMany means that the pod is at its limit of policies or streams. Existing ones are
+	// still served.
 	ErrTooMany = errors.New("too many")
 )
 
-// Decision is what one request gets: the answer, and every fact that led to it.
-// Its traces and words are made on demand, by Explain.
+// Decision is the response to one request and the facts behind it. Explain formats it.
 type Decision struct {
 	Key  Key
 	Mode Mode
-	// At is the store's clock at the decision, From the one at which the record it
-	// was made from was stored; zero if there was none.
+	// At is the time of the decision, and From the time of the record that it used, or zero
+	// without one. Both are on the store's clock.
 	At, From time.Time
 
-	// Err is set when nothing may be served. The fields of the answer are then
-	// meaningless.
+	// Err is set if no value can be served. The response fields are then meaningless.
 	Err error
-	// Replicas is the decided count, Awake whether the workload is to run at all.
+	// Replicas is the decided count. Awake is true if the workload should run.
 	Replicas int32
 	Awake    bool
-	// Active and Value are what is answered: Awake, and the value that makes the
-	// HPA land on Replicas. A shadow answers with the reading instead.
+	// Active and Value are the response: Awake, and the metric value that makes the HPA choose
+	// Replicas. In shadow mode they are the pass-through response.
 	Active bool
 	Value  algorithm.Milli
-	// Held is why the count is kept where it is although the policy could not be
-	// followed; nil if it was.
+	// Held is the error because of which the replica count is held, or nil.
 	Held error
 
-	// Current and Status are the scale target's spec.replicas and status.replicas
-	// that the decision started from: what is observed, or in open loop and for a
-	// shadow the last decision.
+	// Current and Status are the scale target's spec.replicas and status.replicas. In open
+	// loop and in shadow mode, both are the last decided count.
 	Current, Status int32
 	// Running is the observed spec.replicas; meaningless in open loop.
 	Running  int32
 	Bounds   algorithm.Bounds
 	OpenLoop bool
-	// Formula: what KEDA computes of all triggers says whether the workload is to be awake,
-	// and not this decision alone.
+	// Formula is true if KEDA's scalingModifiers formula decides whether the workload is active.
 	Formula bool
-	// Degraded: the store did not answer; counts only rise.
+	// Degraded is true if the store is unavailable, which pauses scale-down.
 	Degraded bool
 	// StoreErr is the cause of Degraded, if it is known.
 	StoreErr error
-	// Stale: what runs is not seen, for the API server did not answer; counts only rise.
+	// Stale is true if the API server is unavailable, which pauses scale-down.
 	Stale bool
 
-	// Basis is what the triggers' traces are made from, Decider the index of the one
-	// that asked for most, -1 if none could.
+	// Basis is the input of the trigger traces. Decider is the index of the trigger with the
+	// highest recommendation, or -1.
 	Basis   Basis
 	Decider int
 	// Recommended is the largest of the triggers' counts.
 	Recommended int32
-	// Stabilized and Limited are the count after the windows and after policies and
-	// bounds, with upstream's reason; empty in pass-through.
+	// Stabilized is the count after the stabilization windows, and Limited the count after the
+	// scaling policies and bounds. Both are empty in pass-through.
 	Stabilized, Limited Checked
-	// Fallback: the count is the policy's fallback.
+	// Fallback is true if the recommendation comes from a fallback.
 	Fallback bool
 
-	// EverActive and LastActive say when a reading last was work.
+	// EverActive and LastActive say whether and when a trigger was last active.
 	EverActive bool
 	LastActive time.Time
-	// CanSleep: the workload may be scaled to zero. CooldownUntil is then when it
-	// has been quiet for long enough, and Over whether that has passed.
+	// CanSleep is true if the workload may scale to zero. CooldownUntil is then the end of the
+	// cooldown, and Over is true once it has ended.
 	CanSleep      bool
 	CooldownUntil time.Time
 	Over          bool
-	// KEDACooldown is added to ours before KEDA scales to zero.
+	// KEDACooldown is KEDA's cooldownPeriod, which starts after Dashpot's.
 	KEDACooldown time.Duration
 
-	// Swallowed: no value makes the HPA leave its tolerance towards Replicas.
+	// Swallowed is true if the HPA's tolerance keeps it from scaling to Replicas.
 	Swallowed bool
 	HPA       HPA
-	// ZeroReason says who scaled to zero, when it was not us.
+	// ZeroReason says what scaled the workload to zero, if Dashpot did not.
 	ZeroReason string
-	// Overruled: somebody else has set the same count more than once within an hour; its
-	// Times is 0 if not.
+	// Overruled is set if another client has set the same count repeatedly within an hour.
 	Overruled Overruled
-	// Stranded: the workload is at zero, and a native HPA will not wake it.
+	// Stranded is set if a plain HPA will not scale the workload from zero.
 	Stranded Stranded
-	// Native: the HPA asks itself, without KEDA.
+	// Native is true for a plain HPA, without KEDA.
 	Native   bool
 	Warnings []string
 }
@@ -123,6 +116,6 @@ type Decision struct {
 type Checked struct {
 	Replicas int32            `json:"replicas"`
 	Reason   algorithm.Reason `json:"reason,omitempty"`
-	// Until is when what held the count lets go; zero if nothing does by itself.
+	// Until is when the constraint expires, or zero if it does not.
 	Until time.Time `json:"until,omitzero"`
 }

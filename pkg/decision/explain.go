@@ -8,8 +8,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// Explanation is a decision in words and JSON: the answer to "why did it (not)
-// scale?".
+// Explanation tells a user why a workload did or did not scale.
 type Explanation struct {
 	Policy Key       `json:"policy"`
 	Mode   Mode      `json:"mode"`
@@ -19,7 +18,7 @@ type Explanation struct {
 	// Why is the decision's reason in one sentence.
 	Why   string `json:"why"`
 	Error string `json:"error,omitempty"`
-	// Replicas and Awake are what was decided, Active and Value what is answered.
+	// Replicas and Awake are the decision. Active and Value are the response.
 	Replicas int32   `json:"replicas"`
 	Awake    bool    `json:"awake"`
 	Active   bool    `json:"active"`
@@ -37,8 +36,8 @@ type Explanation struct {
 	Warnings    []string         `json:"warnings,omitempty"`
 }
 
-// Cooldown says how long the workload stays awake without work. Ours and KEDA's
-// add up, because KEDA starts to count when we stop being active.
+// Cooldown says how long a workload keeps running without an active trigger. Dashpot's and
+// KEDA's cooldowns add up, because KEDA's starts when Dashpot reports inactive.
 type Cooldown struct {
 	LastActive time.Time `json:"lastActive,omitzero"`
 	Until      time.Time `json:"until,omitzero"`
@@ -64,7 +63,7 @@ const TransparentBehavior = `behavior:
     policies: [{type: Pods, value: 100000, periodSeconds: 1}]
 `
 
-// Explain puts a decision into words.
+// Explain describes a decision.
 func Explain(d Decision) Explanation {
 	e := Explanation{
 		Policy: d.Key, Mode: d.Mode, At: d.At, RecordTime: d.From, Why: d.Why(),
@@ -82,7 +81,7 @@ func Explain(d Decision) Explanation {
 	if d.Limited.Reason != "" {
 		e.Limited = &d.Limited
 	}
-	if d.CanSleep && d.Mode != PassThrough && d.readsWork() {
+	if d.CanSleep && d.Mode != PassThrough && d.canActivate() {
 		e.Cooldown = cooldown(d)
 	}
 	return e
@@ -93,14 +92,13 @@ func cooldown(d Decision) *Cooldown {
 	if d.EverActive {
 		c.LastActive, c.Until = d.LastActive, d.CooldownUntil
 	}
-	if !c.Until.IsZero() { // what is held has none
+	if !c.Until.IsZero() { // a held decision has no end time
 		c.EarliestZero = c.Until.Add(d.KEDACooldown)
 	}
 	return c
 }
 
-// Why is the decision's reason in one sentence, without times that move on while
-// nothing changes.
+// Why returns the reason in one sentence. It omits times, so it is stable between requests.
 func (d Decision) Why() string {
 	switch {
 	case d.Err != nil:
@@ -111,9 +109,9 @@ func (d Decision) Why() string {
 		return d.stranded()
 	case d.Mode == PassThrough:
 		return d.whyPassThrough()
-	case d.looksOn():
-		return d.whyStabilised() + upToOthers
-	case !d.Awake && (d.Current == 0 || !d.readsWork()):
+	case d.passive():
+		return d.whyStabilised() + passiveSuffix
+	case !d.Awake && (d.Current == 0 || !d.canActivate()):
 		return "inactive: no trigger is above its activation threshold"
 	case !d.Awake && d.Native:
 		return "cooldown has ended: scaling to zero"
@@ -124,23 +122,23 @@ func (d Decision) Why() string {
 }
 
 func (d Decision) whyPassThrough() string {
-	if !d.Active && !d.Awake && !d.looksOn() {
+	if !d.Active && !d.Awake && !d.passive() {
 		return "inactive: no trigger is above its activation threshold"
 	}
-	asks := d.demand() + "; the HPA's own behavior applies"
-	if d.looksOn() {
-		asks += upToOthers
+	text := d.demand() + "; the HPA's own behavior applies"
+	if d.passive() {
+		text += passiveSuffix
 	}
-	return asks
+	return text
 }
 
-const upToOthers = "; other triggers decide whether the workload is active"
+const passiveSuffix = "; other triggers decide whether the workload is active"
 
-// looksOn: the workload runs, and whether it does is up to triggers of other policies.
-func (d Decision) looksOn() bool { return !d.Awake && d.Running > 0 && !d.readsWork() }
+// passive reports whether the workload runs and only other triggers decide its activity.
+func (d Decision) passive() bool { return !d.Awake && d.Running > 0 && !d.canActivate() }
 
-// readsWork: what the policy reads can be work.
-func (d Decision) readsWork() bool { return d.Basis.Policy == nil || d.Basis.Policy.canWork() }
+// canActivate reports whether the policy's triggers can activate the workload.
+func (d Decision) canActivate() bool { return d.Basis.Policy == nil || d.Basis.Policy.canActivate() }
 
 func (d Decision) whyStabilised() string {
 	parts := []string{d.demand()}
@@ -186,7 +184,7 @@ func (d Decision) demand() string {
 	return text + replicas(d.Recommended)
 }
 
-// running is the count that really runs, as far as it is known.
+// running returns the observed replica count, or the assumed one in open loop.
 func (d Decision) running() int32 {
 	if d.OpenLoop {
 		return d.Current
@@ -194,7 +192,7 @@ func (d Decision) running() int32 {
 	return d.Running
 }
 
-// decider names the trigger that asked for most.
+// decider names the trigger with the highest recommendation.
 func (d Decision) decider() string {
 	switch {
 	case d.Fallback:

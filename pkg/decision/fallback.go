@@ -38,19 +38,19 @@ func (o *ObjectFallback) at(current int32) *Fallback {
 // spec.fallback. With behavior, Dashpot applies spec.fallback itself: such objects have a
 // short cooldownPeriod, and then KEDA can scale a busy workload to zero after an error.
 func (s *Stepper) kedaFallsBack() bool {
-	return s.obs.Fallback != nil && s.p.Fallback == nil && s.as == PassThrough && s.p.Invalid == nil && s.Record.Failing()
+	return s.obs.Fallback != nil && s.p.Fallback == nil && s.mode == PassThrough && s.p.Invalid == nil && s.Record.Failing()
 }
 
 // dueFallback returns the fallback if a trigger has failed for long enough, or nil.
 func (s *Stepper) dueFallback(trigger int) *Fallback {
 	f := s.p.Fallback
-	if f == nil && (s.obs.Fallback == nil || s.as == PassThrough) || s.obs.Formula || !s.Record.Failing() {
+	if f == nil && (s.obs.Fallback == nil || s.mode == PassThrough) || s.obs.Formula || !s.Record.Failing() {
 		return nil
 	}
 	if f == nil {
 		f = s.obs.Fallback.at(s.current)
 	}
-	r, ok := s.p.onFile(s.Record.Readings, trigger, s.obs.Spec)
+	r, ok := s.p.cached(s.Record.Readings, trigger, s.obs.Spec)
 	since := max(s.Record.FailingSince, r.At) // another trigger may have failed first
 	// One failed read is not an outage, so wait at least an interval.
 	if f == nil || !ok || !r.Failed() || s.now-since < max(f.After, s.p.Interval) {

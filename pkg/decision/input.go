@@ -12,23 +12,22 @@ type Input struct {
 	Policy      *Policy
 	Record      Record
 	Observation Observation
-	// Now is the store's clock. It dates the decision and the next record, and
-	// nothing is computed from it.
+	// Now is the store's clock. It only timestamps the decision and the next record.
 	Now time.Time
-	// Elapsed is what the record's clock has to advance. Never negative.
+	// Elapsed is how far the record's clock advances. It is never negative.
 	Elapsed time.Duration
-	// Blind: nobody knows how much time has passed since the record was made.
+	// Blind is true if the record's age is unknown.
 	Blind bool
-	// Lost: the store has lost what this process remembers; others may have known more.
+	// Lost is true if the store has lost writes, possibly those of other pods too.
 	Lost bool
-	// Unsure: others may have decided what the record does not show.
+	// Unsure is true if the record may omit decisions of other pods.
 	Unsure bool
-	// Outcomes are fresh readings, one per trigger; nil if the record's serve.
+	// Outcomes has one new read result per trigger, or is nil to use the cached values.
 	Outcomes []Outcome
-	// Unsaved: the record holds something that the store does not have yet.
+	// Unsaved is true if the record has changes that the store lacks.
 	Unsaved bool
-	// Degraded: the record is what this process remembers, for the store does not
-	// answer. Counts then only rise.
+	// Degraded is true if the store is unavailable and Record is the pod's local copy. It
+	// pauses scale-down.
 	Degraded bool
 	// StoreErr is the cause of Degraded, if it is known.
 	StoreErr error

@@ -96,7 +96,7 @@ func TestIntegerOnlyKEDA(t *testing.T) {
 }
 
 func TestAdviceNeedsNoToleranceField(t *testing.T) {
-	found := hpaFindings(Decision{Mode: Stabilised, Swallowed: true, HPA: HPA{Target: 1000, Opaque: []string{"a window"}}})
+	found := hpaConditions(Decision{Mode: Stabilised, Swallowed: true, HPA: HPA{Target: 1000, Opaque: []string{"a window"}}})
 	if len(found) != 2 || strings.Contains(fmt.Sprint(found), "tolerance:") {
 		t.Errorf("got %v", found)
 	}

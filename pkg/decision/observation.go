@@ -9,92 +9,88 @@ import (
 
 // Errors that an Observer wraps.
 var (
-	// ErrUnobserved: the cluster shows nothing (yet) of an object.
+	// ErrUnobserved means that the object has not been found in the cluster.
 	ErrUnobserved = errors.New("not observed")
-	// ErrAmbiguousTarget: several HPAs ask for one metric, and nobody can say from here
-	// for which of their targets.
+	// ErrAmbiguousTarget means that several HPAs use one metric, so a request does not
+	// identify its scale target.
 	ErrAmbiguousTarget = errors.New("ambiguous target")
 )
 
-// Observation is what the cluster shows of a workload.
+// Observation is a workload's state in the cluster.
 type Observation struct {
-	// OpenLoop: nothing is observed; the last served count is taken as applied.
-	// Every other field is then a default.
+	// OpenLoop is true if the cluster is not watched. The last served count is assumed to be
+	// applied, and the other fields are defaults.
 	OpenLoop bool
-	// UID is the object's; empty if it is not known.
+	// UID is the object's UID, or empty if unknown.
 	UID string
-	// Job: the object is a ScaledJob, which is served without a record.
+	// Job is true for a ScaledJob, which has no stored record.
 	Job bool
-	// Native: an HPA asks for the metric itself, without KEDA between. It holds at an
-	// error, and scales to zero itself.
+	// Native is true for a plain HPA, without KEDA. Such an HPA holds the count on an error,
+	// and scales to zero itself.
 	Native bool
 	// Target names the scale target, as apps/Deployment/worker.
 	Target string
 	// Spec and Status are spec.replicas and status.replicas of the scale target.
 	Spec, Status int32
-	// Revision is the API server's at which they were so: of two observations of one
-	// target, that with the greater is the later one. 0 if it is not known.
+	// Revision orders the observations of one target: the greater is newer. It comes from the
+	// API server, and is 0 if unknown.
 	Revision uint64
-	// Stale: the API server does not answer this process, so that something else may run by
-	// now. Counts then only rise.
+	// Stale is true if the API server is unavailable, so the replica counts may be outdated.
+	// It pauses scale-down.
 	Stale bool
-	// Bounds are those of the HPA: at least 1, and maxReplicaCount.
+	// Bounds are the HPA's minReplicas (at least 1) and maxReplicas.
 	Bounds algorithm.Bounds
-	// ToZero: the workload may be switched off: minReplicaCount is 0, or
-	// idleReplicaCount is set, or a native HPA's minReplicas is 0; and no annotation of
-	// KEDA's keeps what runs.
+	// ToZero is true if the workload may scale to zero: minReplicaCount or a plain HPA's
+	// minReplicas is 0, or idleReplicaCount is set, and no KEDA annotation prevents it.
 	ToZero bool
-	// Cooldown is KEDA's own cooldownPeriod, which adds to ours.
+	// Cooldown is KEDA's cooldownPeriod, which starts after Dashpot's.
 	Cooldown time.Duration
-	// OtherWakes: a trigger beside the one that asks can be work, so that a policy which
-	// cannot need not keep the workload awake. Only of KEDA's.
+	// OtherWakes is true if another trigger of the ScaledObject can activate the workload. A
+	// policy that cannot then need not stay active.
 	OtherWakes bool
 	// ValueType is true for metricType Value, which works in pass-through under KEDA only.
 	ValueType bool
 	// Fallback is the ScaledObject's spec.fallback, or nil.
 	Fallback *ObjectFallback
-	// Formula: KEDA computes the HPA's one metric from what all triggers send. A value that
-	// stands for a count would be computed with too. Only of KEDA's.
+	// Formula is true if KEDA combines the triggers in a scalingModifiers formula, which would
+	// mistake an encoded replica count for a metric value.
 	Formula bool
-	// ZeroReason says in words who scaled to zero, when it was not us.
+	// ZeroReason says what scaled the workload to zero, if Dashpot did not.
 	ZeroReason string
 	HPA        HPA
 }
 
-// HPA is what is seen of the HPA that asks for a metric.
+// HPA is the observed state of the HPA that reads a metric.
 type HPA struct {
 	Name string
-	// Target is its AverageValue target for the metric; 0 if it does not ask for it.
+	// Target is its AverageValue target for the metric, or 0 if it does not use the metric.
 	Target algorithm.Milli
-	// Tolerance is what it applies. Meaningful if Target is not 0.
+	// Tolerance is meaningful if Target is not 0.
 	Tolerance algorithm.Tolerance
-	// Opaque lists what keeps it from being transparent, in words: empty if it
-	// passes counts on untouched.
+	// Opaque describes the parts of its behavior that can alter a decided count.
 	Opaque []string
 	// WholeNumbers is true under KEDA before 2.17, which reads targets and values as
 	// integers. Both are rounded up.
 	WholeNumbers bool
-	// Selector is what it wants the metric's labels to match; empty for any. Only of a
-	// native HPA.
+	// Selector is a plain HPA's metric label selector. Empty matches everything.
 	Selector string
-	// Others: it has other metrics too, and follows the one that asks for most.
+	// Others is true if it has other metrics too. It follows the highest recommendation.
 	Others bool
-	// Owners are all HPAs of the scale target, this one too, if they are several.
+	// Owners lists all HPAs of the scale target, including this one, if there are several.
 	Owners Owners
-	// ScaledToZero is the HPA's condition of that name: it wrote the zero itself, and
-	// will wake the workload. Disabled: it says that it is, because of a zero that it
-	// does not know to be its own. Both only of a native HPA.
+	// ScaledToZero is a plain HPA's condition of that name: it scaled to zero, and will scale
+	// from zero. Disabled is true if it reports that 0 replicas have disabled scaling.
 	ScaledToZero, Disabled bool
-	// CannotWake says in words why the HPA's own behavior keeps a workload at zero
-	// for ever, with the cure; empty if it does not. Only of a native HPA.
+	// CannotWake explains why a plain HPA's behavior prevents scaling from zero, and the fix.
+	// It is empty otherwise.
 	CannotWake string
 }
 
-// Owners are the HPAs that scale one target, if they are several. While the target has
-// pods, the HPA controller lets none of them scale.
+// Owners lists the HPAs that share a scale target. The HPA controller disables all of them
+// while the target has pods.
 type Owners struct {
-	// Names are the first few of them in words, in order, as native or keda-hpa-worker
-	// (ScaledObject worker); nil if there is one HPA at most. More counts the rest.
+	// Names has the first few in order, such as "keda-hpa-worker (ScaledObject worker)". It is
+	// nil for fewer than two HPAs. More counts the rest.
 	Names []string
 	More  int
 }

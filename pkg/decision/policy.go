@@ -15,20 +15,18 @@ type Ref struct {
 	Name      string `json:"name"`
 }
 
-// The Kinds of objects that carry a policy: one that KEDA asks for, and one that an HPA
-// asks for itself.
+// The kinds of object that carry a policy, for KEDA and for a plain HPA.
 const (
 	KindScaledObject     = "ScaledObject"
 	KindStabilizedMetric = "StabilizedMetric"
 )
 
-// Key names one record: whose it is, which workload it scales and by what. Two
-// triggers of one ScaledObject have two records; so has one ScaledObject before and
-// after it is pointed at another workload.
+// Key identifies a record by object, scale target and policy. Each trigger of a
+// ScaledObject has its own record, and changing the scale target starts a new one.
 type Key struct {
 	Ref
 	Target string `json:"target"`
-	// Record is the policy's.
+	// Record is Policy.Record.
 	Record string `json:"record"`
 }
 
@@ -37,35 +35,33 @@ func (k Key) String() string {
 	return k.Kind + "/" + k.Namespace + "/" + k.Name + "/" + k.Target + "/" + k.Record
 }
 
-// Policy is what a user asked for. It is immutable once parsed, and safe to share.
+// Policy is a user's scaling configuration. It is immutable once parsed, and safe to share.
 type Policy struct {
-	// Record tells the records of one object's policies apart. It does not change when
-	// a policy is switched between pass-through and stabilised, nor with a target.
+	// Record distinguishes the policies of one object. Editing the mode or a target does not
+	// change it.
 	Record string
 	// Metric is the metric's name as KEDA's HPA knows it, without KEDA's sN- prefix.
 	Metric string
 	// Target is the HPA's AverageValue target for Metric.
 	Target algorithm.Milli
-	// Shared names the StabilizedMetric, of the object's namespace, whose policy is to be
-	// followed in place of this one, which has a name and a target but no triggers;
-	// empty for a policy of its own.
+	// Shared names a StabilizedMetric in the object's namespace whose policy replaces this
+	// one. If it is set, this policy has a metric name and a target, but no triggers.
 	Shared string
-	// Invalid says why the policy cannot be followed, every problem at once; nil
-	// for a good one. Metric and Target are set all the same: KEDA must always be
-	// told a name.
+	// Invalid joins all validation errors, or is nil. Metric and Target are set either way,
+	// because KEDA always needs a metric name.
 	Invalid error
 	// Warnings are problems that do not keep the policy from working.
 	Warnings []string
-	// Size is how long the metadata is that it was parsed from, keys and values, in bytes.
+	// Size is the length of the metadata's keys and values, in bytes.
 	Size int
 
 	Triggers []Trigger
 	// Behavior is nil in pass-through: the HPA's own windows and policies apply.
 	Behavior *algorithm.Behavior
-	// Cooldown is how long after the last active reading a stabilised workload
-	// stays awake, at least; the scale-down window counts too.
+	// Cooldown is the minimum time that a workload with Behavior stays active after the last
+	// active value. A longer scale-down window extends it.
 	Cooldown time.Duration
-	// Interval is how old readings may be before the triggers are read again.
+	// Interval is how long metric values are cached before the next read.
 	Interval time.Duration
 	// Min and Max override the observed bounds of a stabilised policy.
 	Min, Max *int32
@@ -74,21 +70,21 @@ type Policy struct {
 	Shadow bool
 }
 
-// placeSize is how much metadata a policy has that takes one place, in bytes. With all that
-// is kept of them beside, 1,000 bytes are some 10 KiB of a process, and 60,000 were 210 KB.
-const placeSize = 1 << 10
+// quotaUnitBytes is the metadata size that counts as one more policy. Memory grows with
+// it: 1,000 bytes of metadata take about 10 KiB, and 60,000 about 210 KB.
+const quotaUnitBytes = 1 << 10
 
-// Places is for how many policies this one counts where a process limits how many it takes on.
-func (p *Policy) Places() int { return 1 + p.Size/placeSize }
+// Places returns how much this policy counts toward a pod's limit of policies.
+func (p *Policy) Places() int { return 1 + p.Size/quotaUnitBytes }
 
-// Stabilised reports whether the windows and policies are ours.
+// Stabilised reports whether Dashpot applies the stabilization windows and scaling policies.
 func (p *Policy) Stabilised() bool { return p.Behavior != nil }
 
-// SharedAs is the policy under the metric and target of the one that names it: another
-// object asks for it by them. What is remembered of that object is its own.
-func (p *Policy) SharedAs(asking *Policy) *Policy {
+// SharedAs returns a copy with the metric name and target of the policy that refers to it.
+// The referring object keeps its own scaling state.
+func (p *Policy) SharedAs(referrer *Policy) *Policy {
 	shared := *p
-	shared.Metric, shared.Target = asking.Metric, asking.Target
+	shared.Metric, shared.Target = referrer.Metric, referrer.Target
 	return &shared
 }
 
@@ -103,62 +99,61 @@ func (p *Policy) Mode() Mode {
 	return PassThrough
 }
 
-// Trigger is one number to read and what it means.
+// Trigger is a metric query with its thresholds.
 type Trigger struct {
-	// Type is the trigger's type, in KEDA's words: redis, redis-streams.
+	// Type is KEDA's trigger type, such as redis or redis-streams.
 	Type string
-	// Target is how much of the reading one replica takes.
+	// Target is the metric value per replica.
 	Target algorithm.Milli
-	// Activation is the threshold that a reading must exceed to be work.
+	// Activation is the threshold that a value must exceed for the trigger to be active.
 	Activation float64
 	// Query says what to read. Only the source that parsed it looks inside.
 	Query Query
-	// Counts: the reading is a number of replicas, which a formula of its own has given,
-	// tolerance and all. It is asked for as it is.
+	// Counts is true if the value is already a replica count, with the tolerance applied.
 	Counts bool
-	// Costly: the server has others to serve, and an answer costs it more than a look at
-	// a number. It is read once per interval, even while a push stream waits for work.
+	// Costly is true if a read is expensive for the server. The trigger is then read once per
+	// interval, even while a push stream waits for activation.
 	Costly bool
 }
 
-// Query is one question to one server.
+// Query describes one value to read from one server.
 type Query interface {
-	// Server identifies the server and the credentials. Queries of one server are
-	// read together, and share its fate when it is slow or down.
+	// Server identifies the server and the credentials. Queries of one server are read
+	// together, so they are delayed and fail together.
 	Server() string
-	// String names what is read, for traces and logs, without credentials. Every
-	// request compares it with the names on file, so it should be at hand.
+	// String names the query for traces and logs, without credentials. It should be cheap,
+	// because every request compares it with the cached readings.
 	String() string
 }
 
-// canWork reports whether any reading can be work at all. What pods use is none, as in
-// KEDA, whose workloads that have triggers of no other kind are always active.
-func (p *Policy) canWork() bool {
-	return len(p.Triggers) == 0 || slices.ContainsFunc(p.Triggers, Trigger.canWork)
+// canActivate reports whether any trigger can activate the workload. As in KEDA, CPU and
+// memory triggers cannot, and a workload with only those is always active.
+func (p *Policy) canActivate() bool {
+	return len(p.Triggers) == 0 || slices.ContainsFunc(p.Triggers, Trigger.canActivate)
 }
 
-func (t Trigger) canWork() bool { return t.Activation < math.MaxFloat64 }
+func (t Trigger) canActivate() bool { return t.Activation < math.MaxFloat64 }
 
-// onFile is the reading among those of a record that serves a trigger: one of the same
-// question.
-func (p *Policy) onFile(readings []Reading, trigger int, spec int32) (Reading, bool) {
-	if trigger >= len(readings) || !readings[trigger].serves(p.Triggers[trigger], spec) {
+// cached returns a trigger's reading, if it is for the same query.
+func (p *Policy) cached(readings []Reading, trigger int, spec int32) (Reading, bool) {
+	if trigger >= len(readings) || !readings[trigger].matches(p.Triggers[trigger], spec) {
 		return Reading{}, false
 	}
 	return readings[trigger], true
 }
 
-// MaxReadingAge is how old a reading may be and still be decided on, while a server is too
-// slow to be waited for, and how long a silence is no gap. An HPA that asks every 15 s
-// about such a server gets readings of that age, and that must do; a server that has
-// hung is another matter.
+// MaxReadingAge returns how long a cached value stays usable while its server is slow, and
+// the longest pause in requests that is not a gap. It covers a slow server that is polled
+// every 15 s, but not a hung one.
 func (p *Policy) MaxReadingAge() time.Duration { return max(GapLimit, 2*p.Interval) }
 
-// quiet is how long after the last active reading a stabilised workload may be put to sleep.
-func (p *Policy) quiet() time.Duration { return max(p.Cooldown, p.Behavior.ScaleDown.Window) }
+// effectiveCooldown is the time from the last active value until scale to zero is allowed.
+func (p *Policy) effectiveCooldown() time.Duration {
+	return max(p.Cooldown, p.Behavior.ScaleDown.Window)
+}
 
-// Retention is how long what a record of this policy holds may still matter. No legal window or
-// period is longer than MaxWindow.
+// Retention returns how long a record can affect decisions. No valid window or period
+// exceeds MaxWindow.
 func (p *Policy) Retention() time.Duration { return max(p.Cooldown, algorithm.MaxWindow) }
 
 // ReadTimeout returns the longest time that a trigger needs for a read, or 0 if no query

@@ -10,39 +10,36 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// RecordVersion is the layout of a Record as it is stored.
+// RecordVersion is the version of the stored format.
 const RecordVersion = 1
 
 // ErrNewerRecord is returned for a record that a later release wrote.
 var ErrNewerRecord = errors.New("record was written by a newer release")
 
-// Record is all that is remembered for one key. It is a value: nothing writes to
-// the slices of a Record that has been handed on.
+// Record is the scaling state of one key. Copies share slices, which must not be modified.
 //
-// Every time but Time is on the record's own clock, which starts at 0 and only
-// elapses, so that no wall clock that jumps can age a window.
+// All times except Time are on the record's own monotonic clock, which starts at 0, so
+// that a wall clock jump cannot expire a window.
 type Record struct {
-	// Time is the store's clock when the record was made, the anchor from which
-	// the next step computes what has elapsed.
+	// Time is the store's clock when the record was made. The record's age counts from it.
 	Time time.Time `json:"time"`
 	// Clock is the record's own clock at that moment.
 	Clock time.Duration `json:"clock"`
-	// UID is that of the object whose past it is; empty if nobody knew it.
+	// UID is the object's UID, or empty if unknown.
 	UID string `json:"uid,omitempty"`
-	// Seeded: the record has a past. One that has not is a key without memory.
+	// Seeded is true once the record has been initialized.
 	Seeded bool `json:"seeded,omitempty"`
 
 	// Readings has one entry per trigger.
 	Readings []Reading `json:"readings,omitempty"`
 	// ReadAt is when the triggers were last read, with or without success.
 	ReadAt time.Duration `json:"readAt,omitempty"`
-	// GoodAt is when all of them last answered.
+	// GoodAt is when all triggers were last read successfully.
 	GoodAt time.Duration `json:"goodAt,omitempty"`
 
-	// FailingSince is when a read failed after which none has been good; meaningful
-	// while the readings are failing.
+	// FailingSince is the first of the consecutive failed reads. It is meaningful if Failing.
 	FailingSince time.Duration `json:"failingSince,omitempty"`
-	// SeenSince is when the last gap or blind time ended.
+	// SeenSince is when the last gap in polling or metrics ended.
 	SeenSince time.Duration `json:"seenSince,omitempty"`
 
 	// Recommended is the last recommendation, before windows and limits.
@@ -50,10 +47,10 @@ type Record struct {
 	History     algorithm.History `json:"history"`
 	Events      []algorithm.Event `json:"events,omitempty"`
 
-	// LastActive is when a reading last was work; meaningful if EverActive.
+	// LastActive is when a trigger was last active. It is meaningful if EverActive.
 	LastActive time.Duration `json:"lastActive,omitempty"`
 	EverActive bool          `json:"everActive,omitempty"`
-	// Active is what was last answered.
+	// Active is the activity in the last response.
 	Active bool `json:"active,omitempty"`
 
 	// Served is the count last decided, Replicas the count last observed, at
@@ -64,44 +61,43 @@ type Record struct {
 	Highest     int32         `json:"highest,omitempty"`
 	Replicas    int32         `json:"replicas,omitempty"`
 	EvaluatedAt time.Duration `json:"evaluatedAt,omitempty"`
-	// Sight is the observation that Replicas is of, or a later one.
+	// Sight identifies the observation that Replicas came from, or a later one.
 	Sight Sight `json:"sight,omitzero"`
-	// SettledAt is when the observed count last changed, or the workload last was one that
-	// never sleeps: how long something else has kept a count is counted from then on.
+	// SettledAt is when the observed count last changed, or scale to zero was last disallowed.
+	// A stalled scale-down is timed from it.
 	SettledAt time.Duration `json:"settledAt,omitempty"`
-	// Overruled is the count that somebody else sets against what was decided.
+	// Overruled tracks a count that another client sets against the decisions.
 	Overruled Overruled `json:"overruled,omitzero"`
-	// Skipped is the time that the last save went over. It stays as it was, whatever becomes of the
-	// clock: others compare it with what they have stored.
+	// Skipped is the span that the last write-back covered. It is not shifted with the clock,
+	// because other pods compare it with the times of their own writes.
 	Skipped Skipped `json:"skipped,omitzero"`
-	// Slept: a native HPA has put the workload to the zero at which it is.
+	// Slept is true if the workload is at zero because its plain HPA scaled it there.
 	Slept bool `json:"slept,omitempty"`
 }
 
-// Skipped is the time from the evaluation that was in the store to the one that was saved over it. Of
-// one that was stored in between, nothing is left.
+// Skipped is the span from a stored evaluation to the one that was written back over it.
+// Any evaluation stored in between has been lost.
 type Skipped struct {
 	After  time.Duration `json:"after"`
 	Before time.Duration `json:"before"`
 }
 
-// Sight is an observation of the scale target: its revision, and when it was looked at.
+// Sight is the revision and time of an observation of the scale target.
 type Sight struct {
 	Revision uint64        `json:"revision"`
 	At       time.Duration `json:"at"`
 }
 
-// Overruled is a count that somebody else has set, how often in a row without setting
-// another, and when last.
+// Overruled is a count that another client has set, how many times in a row, and when last.
 type Overruled struct {
 	To    int32         `json:"to"`
 	Times int           `json:"times"`
 	At    time.Duration `json:"at"`
 }
 
-// Reading is the last answer for one trigger.
+// Reading is the cached result of a trigger's last read.
 type Reading struct {
-	// Query is what was read. A reading serves only a trigger that asks the same.
+	// Query is the ReadingID of the trigger. The reading is valid for no other.
 	Query string  `json:"query"`
 	Value float64 `json:"value"`
 	// Spec is the spec.replicas from which a count was computed.
@@ -116,7 +112,7 @@ type Reading struct {
 	Error string `json:"error,omitempty"`
 }
 
-// Observed: the count is what ran, and neither a shadow's nor that of an open loop.
+// Observed reports whether Replicas was observed, not simulated in shadow mode or open loop.
 func (r Record) Observed() bool { return r.Sight != (Sight{}) }
 
 // Failed reports whether the last attempt to read failed.
@@ -128,7 +124,7 @@ func (r Record) Failing() bool { return slices.ContainsFunc(r.Readings, Reading.
 // Restarted returns the record with its scale-down window and cooldown starting now, at
 // this replica count. It is the safe replacement for state that was lost.
 func (r Record) Restarted(now time.Duration, replicas int32) Record {
-	r = r.sighted(now, replicas)
+	r = r.windowRestarted(now, replicas)
 	r.LastActive, r.EverActive = now, true
 	return r
 }
@@ -153,9 +149,8 @@ func UnmarshalRecord(data []byte) (Record, error) {
 	var stored storedRecord
 	err := json.Unmarshal(data, &stored)
 	if stored.V <= RecordVersion && err != nil {
-		// A newer layout may have other types, at which decoding stops before or after
-		// its number.
-		stored.V = layoutOf(data)
+		// A newer format may change field types, so decoding can stop before it reaches the version.
+		stored.V = versionOf(data)
 	}
 	switch {
 	case stored.V > RecordVersion:
@@ -166,8 +161,8 @@ func UnmarshalRecord(data []byte) (Record, error) {
 	return stored.Record, nil
 }
 
-// layoutOf is the layout number of a record that cannot be decoded; 0 if it has none.
-func layoutOf(data []byte) int {
+// versionOf returns the version of an undecodable record, or 0.
+func versionOf(data []byte) int {
 	var layout struct {
 		V int `json:"v"`
 	}
@@ -177,9 +172,8 @@ func layoutOf(data []byte) int {
 	return layout.V
 }
 
-// sighted ends a time without sight: the count stands as a recommendation of this
-// moment, for the scale-down window only.
-func (r Record) sighted(now time.Duration, count int32) Record {
+// windowRestarted ends a gap: count becomes a new recommendation in the scale-down window only.
+func (r Record) windowRestarted(now time.Duration, count int32) Record {
 	r.SeenSince = now
 	if count > 0 {
 		r.History = r.History.AddHigh(now, count)
@@ -187,8 +181,8 @@ func (r Record) sighted(now time.Duration, count int32) Record {
 	return r
 }
 
-// Cleared is the record without anything that was remembered, and no longer a key
-// without memory. Its clock goes on, so that no replica takes it for a loss.
+// Cleared returns a seeded record with no history. It keeps the clock, so that other pods
+// do not mistake the reset for lost writes.
 func (r Record) Cleared(now time.Time) Record {
 	return Record{
 		Time: now, Clock: r.Clock, EvaluatedAt: r.Clock, UID: r.UID, Seeded: true,
@@ -197,7 +191,7 @@ func (r Record) Cleared(now time.Time) Record {
 	}
 }
 
-// lastEvent is when the latest event of a record was; 0 if it has none.
+// lastEvent returns the time of the latest scale event, or 0.
 func lastEvent(r Record) time.Duration {
 	if len(r.Events) == 0 {
 		return 0

@@ -6,12 +6,12 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// Scope is what is known of the workload that a question is asked for.
+// Scope describes the workload that a query is read for.
 type Scope struct {
-	// Namespace is that of the object that carries the policy, and of its workload.
+	// Namespace is the namespace of the policy's object and of the workload.
 	Namespace string
-	// Target names the scale target, as apps/Deployment/worker; empty where nothing is
-	// observed, and nothing below means anything then.
+	// Target names the scale target, such as apps/Deployment/worker. If none is observed, it
+	// is empty and the fields below are meaningless.
 	Target string
 	// Spec and Status are spec.replicas and status.replicas of the scale target.
 	Spec, Status int32
@@ -19,25 +19,22 @@ type Scope struct {
 	Tolerance algorithm.Tolerance
 }
 
-// Scoped is a query that means something else for every workload, such as the CPU that
-// its pods use.
+// Scoped is a query that depends on the workload, such as the CPU usage of its pods.
 type Scoped interface {
 	Query
-	// In is the query of one workload. It has the same String, and may have another
-	// Server.
+	// In returns the query for one workload. It has the same String, but Server may differ.
 	In(s Scope) Query
 }
 
-// Detailed is a query whose answer depends on more than its name says: on the threshold
-// with which a count was computed. A reading serves while the details are the same; what
-// is remembered by the name outlives an edit of them.
+// Detailed is a query whose result depends on settings that String omits, such as a
+// threshold. Editing them invalidates the cached value, but keeps the scaling state.
 type Detailed interface {
 	Query
-	// Asks is String with the details.
+	// Asks returns String plus those settings.
 	Asks() string
 }
 
-// ReadingID is what a reading on file is known by.
+// ReadingID returns the identity of the trigger's cached reading.
 func (t Trigger) ReadingID() string {
 	if q, ok := t.Query.(Detailed); ok {
 		return q.Asks()
@@ -45,20 +42,19 @@ func (t Trigger) ReadingID() string {
 	return t.Query.String()
 }
 
-// NeedsWorkload reports whether the trigger can be read only for a workload that is
-// observed: its reading is a count that follows from the present one, and no other's.
+// NeedsWorkload reports whether a read needs an observed workload, because the value is a
+// replica count computed from the current one.
 func (t Trigger) NeedsWorkload() bool {
 	_, scoped := t.Query.(Scoped)
 	return scoped && t.Counts
 }
 
-// serves reports whether a reading is of the question that a trigger asks, of a workload
-// with these spec.replicas.
-func (r Reading) serves(t Trigger, spec int32) bool {
+// matches reports whether the reading is valid for a trigger at these spec.replicas.
+func (r Reading) matches(t Trigger, spec int32) bool {
 	return r.Query == t.ReadingID() && (!t.NeedsWorkload() || r.Spec == spec)
 }
 
-// In is the query as it is asked for one workload.
+// In returns the query scoped to a workload.
 func In(q Query, s Scope) Query {
 	if scoped, ok := q.(Scoped); ok {
 		return scoped.In(s)
@@ -69,7 +65,7 @@ func In(q Query, s Scope) Query {
 // Matches reports whether readings belong to the policy's triggers, for a workload with
 // these spec.replicas.
 func (p *Policy) Matches(readings []Reading, spec int32) bool {
-	return slices.EqualFunc(readings, p.Triggers, func(r Reading, t Trigger) bool { return r.serves(t, spec) })
+	return slices.EqualFunc(readings, p.Triggers, func(r Reading, t Trigger) bool { return r.matches(t, spec) })
 }
 
 // Queries returns the query of each trigger, scoped to a workload.
@@ -85,11 +81,11 @@ func (p *Policy) scope(namespace string, obs *Observation) Scope {
 	s := Scope{Namespace: namespace}
 	if !obs.OpenLoop && !obs.Job {
 		s.Target, s.Spec, s.Status = obs.Target, obs.Spec, obs.Status
-		as := p.Mode()
-		if as == Shadow { // the count is read once, for the value that is sent
-			as = PassThrough
+		mode := p.Mode()
+		if mode == Shadow { // the count is read once, for the value that is sent
+			mode = PassThrough
 		}
-		s.Tolerance = p.tolerance(as, obs.HPA)
+		s.Tolerance = p.tolerance(mode, obs.HPA)
 	}
 	return s
 }

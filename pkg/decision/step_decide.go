@@ -7,60 +7,60 @@ import (
 
 // stabilise applies the windows, scaling policies, bounds and activation rules.
 func (s *Stepper) stabilise() {
-	rules := activation.Policy{CanSleep: s.canSleep, Quiet: s.p.quiet()}
+	rules := activation.Policy{CanSleep: s.canScaleToZero, Quiet: s.p.effectiveCooldown()}
 	state := rules.State(activation.Triggers{
-		Passive: !s.p.canWork(), Active: s.working, Missing: s.unread || !s.inSight(),
+		Passive: !s.p.canActivate(), Active: s.active, Missing: s.unread || !s.windowObserved(),
 		LastActive: s.Record.LastActive, EverActive: s.Record.EverActive,
 	}, s.now)
 	s.Decision.Over = state == activation.ScalingDown
 	if s.Record.EverActive {
 		s.Decision.CooldownUntil = s.wall(rules.Until(s.Record.LastActive))
 	}
-	unseen, rest := s.unseen(), s.rest()
-	decided := max(s.count(), unseen)
+	unobserved, lowest := s.unobservedReplicas(), s.reachableFloor()
+	decided := max(s.count(), unobserved)
 	if s.In.Degraded { // other pods may have decided on more
 		decided = max(decided, s.current)
 	}
-	s.remember()
+	s.recordRecommendation()
 
 	state = rules.Settle(state, activation.Workload{
-		Current: s.current, Decided: decided, Floor: rest, Stalled: s.kept(),
-		WasInactive: !s.simulated() && !s.Record.Active, StoreDown: s.In.Degraded, MayRunUnseen: unseen > 0,
+		Current: s.current, Decided: decided, Floor: lowest, Stalled: s.stalled(),
+		WasInactive: !s.simulated() && !s.Record.Active, StoreDown: s.In.Degraded, MayRunUnseen: unobserved > 0,
 	})
 	s.Decision.Awake = state.KeepsRunning()
 	switch {
-	case s.Decision.Awake, state == activation.Blocked, state == activation.Passive && max(s.obs.Spec, unseen) > 0:
+	case s.Decision.Awake, state == activation.Blocked, state == activation.Passive && max(s.obs.Spec, unobserved) > 0:
 		s.Decision.Replicas = max(decided, s.floor())
 	case s.current > 0 && !s.simulated() && !s.obs.Native: // until KEDA's own cooldown ends
-		s.Decision.Replicas = rest
+		s.Decision.Replicas = lowest
 	}
 }
 
-// count is the number of replicas after windows, policies and bounds. A count
-// outside the bounds is brought back at once, as the HPA does, if it takes the way: with a
-// tolerance of 0.1 it would stay at 65 for ever, and not go to a bound of 60. When work is over,
-// the floor is the wish and no window holds it. Limits are computed from at least
-// one replica, so that a Percent-only policy can still wake a workload.
+// count returns the replicas after windows, scaling policies and bounds. As in the HPA, a
+// count out of bounds returns to them at once, provided the HPA can take that step: at a
+// tolerance of 0.1 it would stay at 65 rather than go to 60. After the cooldown, the
+// desired count is the floor and no window applies. Rate limits start from at least one
+// replica, so that a Percent-only policy can scale from zero.
 func (s *Stepper) count() int32 {
 	b, from := *s.p.Behavior, max(1, s.current)
-	if back := s.bounded(from); s.current > 0 && back.Reason != algorithm.DesiredWithinRange && s.lands(back.Replicas) {
+	if back := s.bounded(from); s.current > 0 && back.Reason != algorithm.DesiredWithinRange && s.reachable(back.Replicas) {
 		s.Decision.Limited = back
 		return back.Replicas
 	}
-	var wish int32
+	var desired int32
 	switch {
 	case s.Decision.Over:
-		wish = s.floor()
-		s.Decision.Stabilized = Checked{Replicas: wish, Reason: algorithm.ReadyForNewScale}
+		desired = s.floor()
+		s.Decision.Stabilized = Checked{Replicas: desired, Reason: algorithm.ReadyForNewScale}
 	default:
 		held := algorithm.Stabilize(s.reached(), s.desired, s.Record.History, s.now, b)
 		s.Decision.Stabilized = Checked{Replicas: held.Replicas, Reason: held.Reason}
 		if held.Until > 0 {
 			s.Decision.Stabilized.Until = s.wall(held.Until)
 		}
-		wish = held.Replicas
+		desired = held.Replicas
 	}
-	limited := algorithm.Limit(from, wish, s.bounds, b, s.Record.Events, s.now)
+	limited := algorithm.Limit(from, desired, s.bounds, b, s.Record.Events, s.now)
 	s.Decision.Limited = Checked{Replicas: limited.Replicas, Reason: limited.Reason}
 	if limited.Until > 0 {
 		s.Decision.Limited.Until = s.wall(limited.Until)
@@ -71,7 +71,7 @@ func (s *Stepper) count() int32 {
 	return s.Decision.Limited.Replicas
 }
 
-// bounded is a count, or the bound that it is beyond.
+// bounded clamps a count to the bounds.
 func (s *Stepper) bounded(replicas int32) Checked {
 	switch {
 	case replicas > s.bounds.Max:
@@ -82,9 +82,9 @@ func (s *Stepper) bounded(replicas int32) Checked {
 	return Checked{Replicas: replicas, Reason: algorithm.DesiredWithinRange}
 }
 
-// reached is the count that the windows hold. What sleeps may long be awake, and at the
-// highest count that was served since it fell asleep, where nobody has seen it yet: who
-// then served 2 after 4 would have the HPA take two pods away within the window.
+// reached returns the current count for the windows. A workload observed at zero may
+// already run the highest count served since. Serving 2 after 4 would then remove two pods
+// within the window.
 func (s *Stepper) reached() int32 {
 	if s.current > 0 {
 		return s.current
@@ -92,14 +92,14 @@ func (s *Stepper) reached() int32 {
 	return max(1, s.Record.Highest)
 }
 
-// remember adds a fresh recommendation to the windows. Upstream adds the count
-// before windows and limits, after it has used them; so do we. A fallback is
-// nothing that was recommended, and is not remembered.
+// recordRecommendation adds a new recommendation to the windows. As in the HPA, it is the
+// count before windows and limits, added after they are applied. A fallback is not
+// recorded.
 //
-// An HPA recommends anew each time that it asks. With an interval of 300 s, a window of as much
-// would be over when the next reading comes, and one empty answer would take 9 of 10 pods at once:
-// a reading that serves for as long as GapLimit is remembered again.
-func (s *Stepper) remember() {
+// The HPA recommends on every sync, so a cached value is recorded again after GapLimit.
+// Otherwise a window no longer than the interval would be empty at the next read, and one
+// low value would scale down at once.
+func (s *Stepper) recordRecommendation() {
 	highs := s.Record.History.Highs
 	switch {
 	case s.Decision.Fallback:
@@ -111,14 +111,13 @@ func (s *Stepper) remember() {
 	}
 }
 
-// passThrough leaves the decision to the HPA. The count is what the HPA's formula
-// gives, without the HPA's windows and policies, which are not ours to know. A native
-// HPA that may scale to zero is told 0 where there is no work, and one that may not
-// is told every reading. The store has no part in it: a reading is as good without, and one
-// higher value in its place would begin the HPA's window of 300 s anew.
+// passThrough leaves the decision to the HPA. Replicas is the result of the HPA formula,
+// without the HPA's windows and scaling policies. A plain HPA gets 0 while inactive only
+// if it may scale to zero. A store outage changes nothing: the value is still valid, and a
+// higher one would restart the HPA's scale-down window.
 func (s *Stepper) passThrough() {
-	s.remember()
-	s.Decision.Awake = s.working || s.unread || !s.canWork() || s.obs.Native && !s.canSleep
+	s.recordRecommendation()
+	s.Decision.Awake = s.active || s.unread || !s.canActivate() || s.obs.Native && !s.canScaleToZero
 	switch desired := min(s.desired, s.bounds.Max); {
 	case s.Decision.Awake, s.current > 0 && !s.obs.Native:
 		s.Decision.Replicas = max(desired, s.floor())

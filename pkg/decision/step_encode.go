@@ -6,14 +6,13 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// encode finds the value to send: the count itself where the windows are ours, the
-// reading where they are the HPA's.
+// encode sets the value to send: the encoded replica count, or in pass-through the metric value.
 func (s *Stepper) encode() {
 	target := s.hpaTarget()
 	s.Decision.Active = s.Decision.Awake
 	switch {
-	case s.as != PassThrough:
-		s.saveUp()
+	case s.mode != PassThrough:
+		s.accumulateSteps()
 		s.encodeFor(s.Decision.Replicas, target)
 	case s.obs.Native && !s.Decision.Awake: // 0
 	case s.Decision.Fallback && s.obs.ValueType:
@@ -25,11 +24,9 @@ func (s *Stepper) encode() {
 	}
 }
 
-// encodeReading sends the reading of the trigger that decided. KEDA's HPA divides by
-// the target of the only trigger, whose reading passes unchanged. Where the target is
-// another, because there are several triggers, each in its own unit, or because the
-// policy is shared or the HPA has a target of its user's, the reading is expressed in
-// its unit: 37 at 5 per replica are 7.4 at 1.
+// encodeReading sends the deciding trigger's value. It is converted if the HPA's target
+// can differ from the trigger's, as with several triggers, a shared policy or a plain HPA:
+// 37 at a target of 5 is 7.4 at a target of 1.
 func (s *Stepper) encodeReading(target algorithm.Milli) {
 	i := s.Decision.Decider
 	if s.p.Triggers[i].Counts && !s.obs.Formula {
@@ -42,11 +39,11 @@ func (s *Stepper) encodeReading(target algorithm.Milli) {
 		sent = sent / s.p.Triggers[i].Target.Float() * target.Float()
 	}
 	value, err := algorithm.NearestMilli(sent)
-	if err != nil { // the reading is sound, so in the metric's unit it is only too large
+	if err != nil { // the value was valid, so the conversion overflowed
 		value = algorithm.MaxMilli
 	}
-	if s.working {
-		value = max(value, 1) // 2 jobs at 5000 each are 0.0004 replicas: not 0, which lets an HPA sleep
+	if s.active {
+		value = max(value, 1) // 2 jobs at 5000 each round to 0, which would scale to zero
 	}
 	s.Decision.Value = value
 }
@@ -86,31 +83,31 @@ func (s *Stepper) encoded(replicas, spec, status int32) algorithm.Encoded {
 // whole rounds up to an integer.
 func whole(m algorithm.Milli) algorithm.Milli { return (m + 999) / 1000 * 1000 }
 
-// hold keeps the count where it is because of err. A native HPA does so by itself when
-// it gets the error, and so does KEDA's where it has a formula. Where nothing runs, or nobody
-// knows what runs, there is nothing to keep and the error itself is the answer too.
+// hold keeps the replica count because of err. It returns the error instead if no replicas
+// are known to run, if the HPA holds on errors itself (a plain HPA, or KEDA's with a
+// formula), or if KEDA counts errors for its fallback.
 func (s *Stepper) hold(err error) {
-	kept := s.mayRun()
-	if kept <= 0 || s.obs.Native || s.obs.Formula || s.kedaFallsBack() {
+	held := s.mayRun()
+	if held <= 0 || s.obs.Native || s.obs.Formula || s.kedaFallsBack() {
 		s.Decision.Err = err
 		return
 	}
 	s.Decision.Held = err
-	s.Decision.Replicas, s.Decision.Awake, s.Decision.Active = kept, true, true
-	if s.obs.ValueType { // the HPA multiplies the ratio by what runs: 1 keeps it
+	s.Decision.Replicas, s.Decision.Awake, s.Decision.Active = held, true, true
+	if s.obs.ValueType { // the HPA multiplies the replicas by the ratio, so 1 holds them
 		s.Decision.Value = s.hpaTarget()
 		return
 	}
-	s.encodeFor(kept, s.hpaTarget())
+	s.encodeFor(held, s.hpaTarget())
 }
 
-// mayRun is the count that runs, or may where nobody sees it.
-func (s *Stepper) mayRun() int32 { return max(s.current, s.unseen()) }
+// mayRun returns the highest replica count that may be running.
+func (s *Stepper) mayRun() int32 { return max(s.current, s.unobservedReplicas()) }
 
-// hpaTarget is the target that the HPA really divides by: the observed one, which
-// lags behind an edit, or the policy's. KEDA writes the policy's to its HPA. So where the API server
-// does not answer, either may be in force, and the larger loses no pods: 20 replicas at an old
-// target of 5 would be 100, of which the HPA makes 10 at a new one of 10.
+// hpaTarget returns the target that the HPA divides by: the observed one, which lags
+// behind an edit, or else the policy's. KEDA copies the policy's target to its HPA, so
+// during an API server outage either may apply. The larger is safe: 20 replicas at an old
+// target of 5 encode as 100, which is only 10 replicas at a new target of 10.
 func (s *Stepper) hpaTarget() algorithm.Milli {
 	seen := s.obs.HPA.Target
 	if s.obs.Stale && !s.obs.Native {

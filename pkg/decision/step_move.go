@@ -6,39 +6,38 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// noteMove notes what has moved the observed count.
-func (s *Stepper) noteMove() {
+// recordScale records a change in the observed replica count.
+func (s *Stepper) recordScale() {
 	if s.simulated() {
 		return
 	}
-	if !s.Record.Observed() { // a shadow has gone live: what it imagined limits nothing that runs
+	if !s.Record.Observed() { // after shadow mode, simulated events must not limit real scaling
 		s.Record.Events = nil
 	}
 	if s.current != s.Record.Replicas {
-		s.noteOverruled()
-		s.Record = s.Record.moved(s.current, s.floor(), s.now, s.In.Unsure)
+		s.recordOverride()
+		s.Record = s.Record.scaled(s.current, s.floor(), s.now, s.In.Unsure)
 		s.Record.SettledAt = s.now
 	}
 }
 
-// moved is the record once another count runs. As far as it went towards the one that was served,
-// that is a scale event, dated with the evaluation before the move was seen, which is the one that
-// the HPA acted on. What happens between zero and the floor is no event: limits are computed from
-// the floor.
+// scaled returns the record after a change in replicas. The part of the change toward a
+// served count is a scale event, dated at the previous evaluation, which the HPA acted on.
+// Changes between zero and the floor are not events, because rate limits start at the
+// floor.
 //
-// Unsure: others may have decided what the record does not show. Then all of a fall is an event,
-// and a count above all that was served is as good a recommendation as one that is remembered, and
-// was work.
-func (r Record) moved(to, floor int32, now time.Duration, unsure bool) Record {
+// If unverified, the record may omit decisions of other pods. Then a whole scale-down is
+// an event, and a count above all served ones counts as a recommendation and as activity.
+func (r Record) scaled(to, floor int32, now time.Duration, unverified bool) Record {
 	r.Slept = to == 0 && r.Lowest == 0
-	if unsure && to > r.Highest {
+	if unverified && to > r.Highest {
 		r.History = r.History.AddHigh(now, to)
 		r.LastActive, r.EverActive = now, true
 	}
 	change := max(min(to, r.Highest)-max(r.Replicas, floor), 0)
 	if to < r.Replicas {
 		reached := max(to, floor)
-		if !unsure {
+		if !unverified {
 			reached = max(reached, r.Lowest)
 		}
 		change = min(reached-r.Replicas, 0)
@@ -48,38 +47,34 @@ func (r Record) moved(to, floor int32, now time.Duration, unsure bool) Record {
 	return r
 }
 
-// noteSimulated records the event of a count that nobody observes: it moves as decided, at
-// once and all the way.
-func (s *Stepper) noteSimulated(decided int32) {
-	if !s.simulated() || s.as == PassThrough || decided == s.current {
+// recordSimulatedScale records the event of a simulated count, which follows a decision at once.
+func (s *Stepper) recordSimulatedScale(decided int32) {
+	if !s.simulated() || s.mode == PassThrough || decided == s.current {
 		return
 	}
 	s.Record.Events = addEvent(s.Record.Events, s.now, max(decided, s.floor())-max(s.current, s.floor()))
 }
 
-// addEvent keeps events for the longest legal period, so that one may be lengthened and find
-// them.
+// addEvent keeps events for the longest valid period, in case a user raises periodSeconds.
 func addEvent(events []algorithm.Event, at time.Duration, change int32) []algorithm.Event {
 	return algorithm.AddEvent(events, algorithm.Event{At: at, Change: change}, algorithm.MaxPeriod)
 }
 
-// overruledLimit is how long after it a count that somebody else has set still counts.
+// overruledLimit is how long an override by another client is tracked.
 const overruledLimit = time.Hour
 
-// noteOverruled remembers a move to a count that lies neither between the last count and
-// what was decided since. One is a person's good right. The same one again and again is
-// a manifest with replicas in it, or another controller: the two would go on for ever.
-// What is more than ours may be what another metric of the same HPA asks for, or what the
-// HPA remembers of us in a window of its own.
-// Zero has a story of its own, and so has KEDA's waking from it.
-func (s *Stepper) noteOverruled() {
+// recordOverride tracks a change to a count outside the range of the last count and the
+// decisions since. One is normal manual scaling. Repeats indicate replicas in a manifest,
+// or a second controller. It ignores higher counts that the HPA's other metrics or own
+// window explain, scaling to zero, and KEDA's scaling from zero.
+func (s *Stepper) recordOverride() {
 	from, to := s.Record.Replicas, s.current
 	highest := max(from, s.Record.Highest)
-	if asked := s.Record.History.Highs; len(s.obs.HPA.Opaque) > 0 && len(asked) > 0 {
-		highest = max(highest, asked[0].Replicas)
+	if highs := s.Record.History.Highs; len(s.obs.HPA.Opaque) > 0 && len(highs) > 0 {
+		highest = max(highest, highs[0].Replicas)
 	}
-	ours := to >= min(from, s.Record.Lowest) && (to <= highest || s.obs.HPA.Others)
-	if ours || s.In.Degraded || from == 0 && !s.obs.Native || to == 0 || s.as != Stabilised {
+	explained := to >= min(from, s.Record.Lowest) && (to <= highest || s.obs.HPA.Others)
+	if explained || s.In.Degraded || from == 0 && !s.obs.Native || to == 0 || s.mode != Stabilised {
 		return
 	}
 	last := s.Record.Overruled
@@ -89,21 +84,20 @@ func (s *Stepper) noteOverruled() {
 	s.Record.Overruled = Overruled{To: to, Times: last.Times + 1, At: s.now}
 }
 
-// noteZero remembers whose zero a native workload's is, and says whether the HPA will
-// wake it. The HPA tells by its condition ScaledToZero, which a write of its status that
-// fails, or a new HPA of the same name, loses for ever; a zero that it went to after one
-// was served is its own all the same.
-func (s *Stepper) noteZero() {
+// recordZero tracks whether a plain HPA scaled to zero, and will scale from zero. A failed
+// status update or a recreated HPA loses the ScaledToZero condition for good, so a zero
+// that follows a served 0 is attributed to the HPA too.
+func (s *Stepper) recordZero() {
 	if !s.obs.Native {
 		return
 	}
-	slept := s.obs.Spec == 0 && (s.obs.HPA.ScaledToZero || s.Record.Slept)
-	if slept != s.Record.Slept {
-		s.Record.Slept, s.Changed = slept, true
+	byHPA := s.obs.Spec == 0 && (s.obs.HPA.ScaledToZero || s.Record.Slept)
+	if byHPA != s.Record.Slept {
+		s.Record.Slept, s.Changed = byHPA, true
 	}
 	switch {
 	case s.obs.Spec > 0 || s.obs.HPA.ScaledToZero || !s.obs.HPA.Disabled:
-	case slept:
+	case byHPA:
 		s.Decision.Stranded = LostCondition
 	default:
 		s.Decision.Stranded = ForeignZero

@@ -2,20 +2,20 @@ package decision
 
 import "time"
 
-// sightLimit is how long another process's view of the workload may be better than a later
-// look of this one, at least. It ends so that a cluster which is restored from a backup, and
-// so counts its revisions anew, is believed again.
-const sightLimit = 2 * time.Minute
+// observationTTL is the minimum time for which a stored observation overrides one with a
+// lower revision. It expires because revisions go back when a cluster is restored from a
+// backup.
+const observationTTL = 2 * time.Minute
 
-// CatchUp makes an observation what another process has seen since, at a moment of the
-// record's clock, and reports whether there is such a thing: who is cut off from the API server would take its limits from
-// what ran then, and note as moves of the workload what is only its own ignorance. The
-// record's sight is renewed with every reading that a process stores whose look is no older.
-// It says nothing of a count that is simulated, or where nobody knows how old it is (blind).
-func (obs *Observation) CatchUp(r *Record, p *Policy, now time.Duration, blind bool) (outdated bool) {
-	last, limit := r.Sight, max(sightLimit, p.MaxReadingAge())
+// CatchUp updates obs if the record has a newer observation, and reports whether it has.
+// Otherwise a pod that cannot reach the API server would compute limits from an old count,
+// and record false scale events. Pods with a current view renew the record's observation
+// on every write. It is ignored for simulated counts, and if the record's age is unknown.
+// now is on the record's clock.
+func (obs *Observation) CatchUp(r *Record, p *Policy, now time.Duration, ageUnknown bool) (outdated bool) {
+	last, limit := r.Sight, max(observationTTL, p.MaxReadingAge())
 	switch {
-	case blind, obs.OpenLoop, p.Mode() == Shadow:
+	case ageUnknown, obs.OpenLoop, p.Mode() == Shadow:
 		return false
 	case obs.Revision == 0, obs.Revision >= last.Revision, now-last.At > limit:
 		return false
@@ -28,22 +28,22 @@ func (obs *Observation) CatchUp(r *Record, p *Policy, now time.Duration, blind b
 	return true
 }
 
-// sightFades reports whether the record's sight has to be renewed, though nothing else is new.
-// Another replica may read for both: one that is cut off, whose own look would count again.
-func (s *Stepper) sightFades() bool {
-	return !s.outdated && !s.simulated() && s.obs.Revision > 0 && s.now-s.Record.Sight.At >= sightLimit/4
+// observationDue reports whether the stored observation needs a write just to renew it.
+// The pod that does all the reads may be the one with the outdated view.
+func (s *Stepper) observationDue() bool {
+	return !s.outdated && !s.simulated() && s.obs.Revision > 0 && s.now-s.Record.Sight.At >= observationTTL/4
 }
 
-// see notes whose the record's count is. A simulated one nobody has seen; and what was
-// decided before it is not what somebody else may have acted on.
-func (s *Stepper) see() {
+// recordObservation stores which observation the count came from; a simulated count has
+// none. In shadow mode it resets the served range, because no HPA acts on those decisions.
+func (s *Stepper) recordObservation() {
 	switch {
 	case s.simulated():
 		s.Record.Sight = Sight{}
 	case !s.outdated:
 		s.Record.Sight = Sight{s.obs.Revision, s.now}
 	}
-	if s.as == Shadow {
+	if s.mode == Shadow {
 		s.Record.Lowest, s.Record.Highest = s.Record.Served, s.Record.Served
 	}
 }

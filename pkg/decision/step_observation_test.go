@@ -18,8 +18,8 @@ func TestTheLaterSightCounts(t *testing.T) {
 	}{
 		"an older look":                       {49, 10 * time.Second, Stabilised, false, false, 8, Sight{50, 0}},
 		"an older look, in pass-through":      {49, 10 * time.Second, PassThrough, false, false, 8, Sight{50, 0}},
-		"an older look, at the limit":         {49, sightLimit, Stabilised, false, false, 8, Sight{50, 0}},
-		"an older look, and nobody else's":    {49, sightLimit + 1, Stabilised, false, false, 3, Sight{49, sightLimit + 1}},
+		"an older look, at the limit":         {49, observationTTL, Stabilised, false, false, 8, Sight{50, 0}},
+		"an older look, and nobody else's":    {49, observationTTL + 1, Stabilised, false, false, 3, Sight{49, observationTTL + 1}},
 		"the same":                            {50, 10 * time.Second, Stabilised, false, false, 3, Sight{50, 10 * time.Second}},
 		"a later one":                         {51, 10 * time.Second, Stabilised, false, false, 3, Sight{51, 10 * time.Second}},
 		"one of which nobody knows when":      {0, 10 * time.Second, Stabilised, false, false, 3, Sight{0, 10 * time.Second}},

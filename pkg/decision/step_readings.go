@@ -7,16 +7,15 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// takeOutcomes files fresh readings, and closes the silence or the blind time
-// that they end.
+// takeOutcomes caches new read results, and ends any gap in polling or metrics.
 func (s *Stepper) takeOutcomes() {
 	if len(s.In.Outcomes) == 0 {
 		return
 	}
 	s.fresh, s.Changed = true, true
 	wasFailing, hadReadings := s.Record.Failing(), len(s.Record.Readings) > 0
-	wasWorking, wasQuiet := s.before()
-	s.Record.Readings = s.filed()
+	wasActive, wasInactive := s.cachedActivity()
+	s.Record.Readings = s.updatedReadings()
 	switch {
 	case s.Record.Failing():
 		if !wasFailing || !hadReadings {
@@ -24,30 +23,31 @@ func (s *Stepper) takeOutcomes() {
 		}
 	default:
 		if wasFailing && hadReadings {
-			s.endBlindTime()
+			s.endMetricsGap()
 		} else if hadReadings && s.now-s.Record.ReadAt > s.p.MaxReadingAge() {
-			s.endGap(wasWorking, wasQuiet)
+			s.endPollingGap(wasActive, wasInactive)
 		}
 		s.Record.GoodAt = s.now
 	}
 	s.Record.ReadAt = s.now
 }
 
-// before reports whether any reading on file is work, and whether all of them say that there is none.
-func (s *Stepper) before() (working, quiet bool) {
-	quiet = true
+// cachedActivity reports whether any cached value is active, and whether all are known to
+// be inactive.
+func (s *Stepper) cachedActivity() (active, inactive bool) {
+	inactive = true
 	for i, t := range s.p.Triggers {
-		r, ok := s.p.onFile(s.Record.Readings, i, s.obs.Spec)
+		r, ok := s.p.cached(s.Record.Readings, i, s.obs.Spec)
 		known := ok && !r.Failed()
-		work := known && activation.IsActive(r.Value, t.Activation)
-		working, quiet = working || work, quiet && known && !work
+		above := known && activation.IsActive(r.Value, t.Activation)
+		active, inactive = active || above, inactive && known && !above
 	}
-	return working, quiet
+	return active, inactive
 }
 
-// filed is the record's readings with the outcomes in place. A failure keeps the
-// last value, for the trace.
-func (s *Stepper) filed() []Reading {
+// updatedReadings applies the outcomes to a copy of the readings. A failure keeps the last
+// value, for the trace.
+func (s *Stepper) updatedReadings() []Reading {
 	readings := make([]Reading, len(s.p.Triggers))
 	for i, t := range s.p.Triggers {
 		query, outcome := t.ReadingID(), s.In.Outcomes[i]
@@ -56,7 +56,7 @@ func (s *Stepper) filed() []Reading {
 			readings[i] = Reading{Query: query, Value: outcome.Value, Spec: outcome.Spec, At: s.now, Known: true, Note: outcome.Note}
 			continue
 		}
-		if old, ok := s.p.onFile(s.Record.Readings, i, s.obs.Spec); ok {
+		if old, ok := s.p.cached(s.Record.Readings, i, s.obs.Spec); ok {
 			readings[i] = old
 		}
 		readings[i].Query, readings[i].Spec, readings[i].Error = query, outcome.Spec, fault.Error()
@@ -64,49 +64,46 @@ func (s *Stepper) filed() []Reading {
 	return readings
 }
 
-// endUnrecorded ends the blind time that the next reading would not show to be one.
+// endUnrecordedGap ends a metrics gap that the next read would not detect.
 //
-// A silence in the record is a gap only for a process that would have recorded a question. One that
-// has just started, was without the store, or had to refuse the policy cannot say that nobody asked:
-// a typo that is mended after five minutes, between two empty readings, would take 20 pods to 1.
-func (s *Stepper) endUnrecorded() {
+// A pod that has just started, lost the store or refused the policy may have missed
+// requests, so it cannot assume a pause in polling. Otherwise a typo that is fixed after
+// five minutes, between two reads of 0, would scale 20 pods to 1.
+func (s *Stepper) endUnrecordedGap() {
 	switch silence := s.now - s.Record.EvaluatedAt; {
-	case s.In.Blind && s.Record.Failing(): // the failures are about to be dropped, with all readings
-		s.endBlindTime()
+	case s.In.Blind && s.Record.Failing(): // seed is about to drop the readings, and their failures
+		s.endMetricsGap()
 	case s.In.Unsure && !s.Record.Failing() && silence > s.p.MaxReadingAge():
 		s.pauseCooldown(silence)
-		s.Record = s.Record.sighted(s.now, s.current)
+		s.Record = s.Record.windowRestarted(s.now, s.current)
 	}
 }
 
-// endBlindTime: readings failed while somebody asked, and now they answer again.
-// That time is no quiet time, and unless it was short the present count stands as
-// a recommendation, so that nothing falls before a window of seeing has passed.
-// Short is less than the window and less than three failures in a row take, so that
-// one failed read now and then does not keep a long window full for ever.
-func (s *Stepper) endBlindTime() {
-	blind := s.now - s.Record.GoodAt
-	s.pauseCooldown(blind)
-	if blind >= max(min(GapLimit, s.downWindow()), 4*s.p.Interval) {
-		s.Record = s.Record.sighted(s.now, s.current)
+// endMetricsGap handles the first successful read after failures. The gap is excluded from
+// the cooldown. A long gap also restarts the scale-down window at the current count. A
+// short one does not, or occasional failures would block scale-down forever.
+func (s *Stepper) endMetricsGap() {
+	gap := s.now - s.Record.GoodAt
+	s.pauseCooldown(gap)
+	if gap >= max(min(GapLimit, s.downWindow()), 4*s.p.Interval) {
+		s.Record = s.Record.windowRestarted(s.now, s.current)
 	}
 }
 
-// endGap: nobody asked for a while, or another replica answered that could not reach
-// the store. The last recommendation and the last activity are taken to have lasted
-// until now; what was scaled up meanwhile counts as both. Nothing is woken by what was work
-// before the silence.
-func (s *Stepper) endGap(wasWorking, wasQuiet bool) {
+// endPollingGap handles a time without requests, or one in which a pod without the store
+// served them. The last recommendation and activity are assumed to have lasted, and a
+// scale-up in the gap counts as both. Earlier activity never scales a workload from zero.
+func (s *Stepper) endPollingGap(wasActive, wasInactive bool) {
 	lasted, rose := s.Record.Recommended, s.current > s.Record.Replicas
 	if rose {
 		lasted = max(lasted, s.current)
 	}
 	since := s.Record.SeenSince
-	s.Record = s.Record.sighted(s.now, lasted)
-	if (wasQuiet || wasWorking) && !rose { // that has lasted, too
+	s.Record = s.Record.windowRestarted(s.now, lasted)
+	if (wasInactive || wasActive) && !rose { // the gap counts as observed
 		s.Record.SeenSince = since
 	}
-	if s.current > 0 && (wasWorking || rose) {
+	if s.current > 0 && (wasActive || rose) {
 		s.Record.LastActive, s.Record.EverActive = s.now, true
 	}
 }
@@ -118,22 +115,21 @@ func (s *Stepper) downWindow() time.Duration {
 	return algorithm.DefaultBehavior().ScaleDown.Window
 }
 
-// recommend asks the formula for every trigger and takes the largest. A trigger that cannot
-// be read asks for the fallback, once that is due. recommend returns why nothing can be
-// recommended: no trigger could be read, or one could not and the others ask for less than
-// there is, or at zero for nothing.
+// recommend takes the highest recommendation of all triggers. A failed trigger recommends
+// its fallback once that is due. It returns an error if all triggers failed, or if one did
+// and the others would scale down or stay at zero.
 func (s *Stepper) recommend() error {
-	running := s.current // 22 pods of a rollout are the 20 that were asked for
-	if s.as == PassThrough {
-		running = s.status // as the HPA has it
+	running := s.current // ignores the surge pods of a rollout
+	if s.mode == PassThrough {
+		running = s.status // as the HPA does
 	}
 	s.Decision.Basis = Basis{
-		Policy: s.p, Readings: s.Record.Readings, Clock: s.now, Spec: s.obs.Spec, Running: running, Tolerance: s.p.tolerance(s.as, s.obs.HPA),
-		Lasting:   s.as == PassThrough && s.current > 0 && !s.obs.Native && !s.obs.Formula && !s.kedaFallsBack(),
+		Policy: s.p, Readings: s.Record.Readings, Clock: s.now, Spec: s.obs.Spec, Running: running, Tolerance: s.p.tolerance(s.mode, s.obs.HPA),
+		Lasting:   s.mode == PassThrough && s.current > 0 && !s.obs.Native && !s.obs.Formula && !s.kedaFallsBack(),
 		ValueType: s.obs.ValueType,
 	}
 	var all algorithm.Combination
-	var least int32 // that a fallback leaves
+	var least int32 // a non-static fallback does not scale down
 	for i := range s.p.Triggers {
 		reading, ok, fallback := s.reading(i)
 		proposal := algorithm.Proposal{Failed: !ok && fallback == nil}
@@ -160,11 +156,10 @@ func (s *Stepper) recommend() error {
 	return nil
 }
 
-// tolerance is ours when the windows are ours, else the HPA's as far as it is
-// known.
-func (p *Policy) tolerance(as Mode, hpa HPA) algorithm.Tolerance {
+// tolerance returns the policy's tolerance, or in pass-through the HPA's if it is known.
+func (p *Policy) tolerance(mode Mode, hpa HPA) algorithm.Tolerance {
 	switch {
-	case as != PassThrough:
+	case mode != PassThrough:
 		return p.Behavior.Tolerance()
 	case hpa.Target > 0:
 		return hpa.Tolerance
@@ -172,8 +167,7 @@ func (p *Policy) tolerance(as Mode, hpa HPA) algorithm.Tolerance {
 	return algorithm.Tolerance{Down: algorithm.DefaultTolerance, Up: algorithm.DefaultTolerance}
 }
 
-// reading is the one on file for a trigger, if it can be decided on, or the fallback that is due in
-// its place.
+// reading returns a trigger's usable cached value, or the fallback if that is due.
 func (s *Stepper) reading(trigger int) (r Reading, ok bool, fallback *Fallback) {
 	if fallback = s.dueFallback(trigger); fallback == nil {
 		r, ok = s.Decision.Basis.usable(trigger)

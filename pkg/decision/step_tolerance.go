@@ -6,15 +6,14 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// saveUp makes a step that a rate policy has cut one that the HPA takes. With a tolerance of
-// 0.1, as all HPAs have it before Kubernetes 1.35, an HPA never goes from 20 to 19: of a policy
-// of one pod per 15 s nothing would ever come, and no such workload would sleep. So steps are
-// saved up until they come to one that counts: from 20 to 17, once nothing has moved for
-// three periods. They never add up to more than the bounds allow.
-func (s *Stepper) saveUp() {
-	step, wish := s.Decision.Limited.Replicas-s.current, s.bounded(s.Decision.Stabilized.Replicas).Replicas
-	cut := s.Decision.Limited.Reason == algorithm.ScaleDownLimit || s.Decision.Limited.Reason == algorithm.ScaleUpLimit
-	if !cut || step == 0 || s.In.Degraded || s.lands(s.Decision.Replicas) {
+// accumulateSteps combines rate-limited steps until they exceed the HPA's tolerance,
+// within the bounds. At the default of 0.1 (configurable per HPA since Kubernetes 1.35),
+// an HPA never goes from 20 to 19, so one pod per 15 s would never scale down. Instead the
+// count goes from 20 to 17 after three periods without a change.
+func (s *Stepper) accumulateSteps() {
+	step, desired := s.Decision.Limited.Replicas-s.current, s.bounded(s.Decision.Stabilized.Replicas).Replicas
+	limited := s.Decision.Limited.Reason == algorithm.ScaleDownLimit || s.Decision.Limited.Reason == algorithm.ScaleUpLimit
+	if !limited || step == 0 || s.In.Degraded || s.reachable(s.Decision.Replicas) {
 		return
 	}
 	sign := int32(1)
@@ -22,12 +21,12 @@ func (s *Stepper) saveUp() {
 		sign = -1
 	}
 	next := s.Decision.Replicas
-	for (wish-next)*sign > 0 && !s.lands(next) {
+	for (desired-next)*sign > 0 && !s.reachable(next) {
 		next += sign
 	}
-	ready := max(s.Record.SeenSince, lastEvent(s.Record)) + s.saving(next)
+	ready := max(s.Record.SeenSince, lastEvent(s.Record)) + s.timeToReach(next)
 	switch {
-	case !s.lands(next):
+	case !s.reachable(next):
 	case s.now < ready:
 		s.Decision.Limited.Until = s.wall(ready)
 	default:
@@ -35,10 +34,10 @@ func (s *Stepper) saveUp() {
 	}
 }
 
-// saving is how long nothing must have moved until a policy's steps add up to a count: its period,
-// as often as its own step goes into the whole one. Of several, selectPolicy has the quickest, or
-// with Min the slowest.
-func (s *Stepper) saving(next int32) (wait time.Duration) {
+// timeToReach returns how long the scaling policies need to allow a count: the number of
+// steps times the period. The fastest policy applies, or with selectPolicy Min the
+// slowest.
+func (s *Stepper) timeToReach(next int32) (wait time.Duration) {
 	b := *s.p.Behavior
 	rules, whole := &b.ScaleUp, next-s.current
 	if whole < 0 {
@@ -48,7 +47,7 @@ func (s *Stepper) saving(next int32) (wait time.Duration) {
 	for i, p := range policies {
 		rules.Policies = policies[i : i+1]
 		step := algorithm.Limit(s.current, next, s.bounds, b, nil, s.now).Replicas - s.current
-		step = max(step, -step, 1) // percent of 0 are none
+		step = max(step, -step, 1) // a percentage of 0 replicas is 0
 		if alone := p.Period * time.Duration((whole+step-1)/step); wait == 0 || (alone < wait) != (rules.Select == algorithm.SelectMin) {
 			wait = alone
 		}
@@ -56,8 +55,8 @@ func (s *Stepper) saving(next int32) (wait time.Duration) {
 	return wait
 }
 
-// lands reports whether the HPA can be made to go to a count. One that is not observed is
-// taken to have no tolerance.
-func (s *Stepper) lands(replicas int32) bool {
+// reachable reports whether some value makes the HPA choose a count. An unobserved HPA is
+// assumed to have no tolerance.
+func (s *Stepper) reachable(replicas int32) bool {
 	return s.simulated() || s.encoded(replicas, s.obs.Spec, s.obs.Status).Reachable
 }

@@ -8,15 +8,14 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// Union returns r with all that other remembers and r does not. Both are of one key and of one
-// moment, whatever their clocks show. No window and no cooldown ends earlier by it, and what a
-// rate policy has allowed counts once.
+// Union merges two records of the same key and moment, whose clocks may differ. It never
+// shortens a window or a cooldown, and counts each scale event once.
 func (r Record) Union(other Record) Record {
-	if !other.Seeded { // it is without a past
+	if !other.Seeded { // nothing to merge
 		return r
 	}
 	earlier, later := other.Shifted(r.Clock-other.Clock), r
-	if earlier.looksLater(later) {
+	if earlier.hasNewerCount(later) {
 		earlier, later = later, earlier
 	}
 	earlier, since := earlier.upTo(later)
@@ -27,13 +26,13 @@ func (r Record) Union(other Record) Record {
 	if earlier.EverActive && (!later.EverActive || earlier.LastActive > later.LastActive) {
 		u.LastActive, u.EverActive = earlier.LastActive, true
 	}
-	if len(earlier.Readings) > 0 && cmp.Or(cmp.Compare(earlier.newsAt(), later.newsAt()), cmp.Compare(earlier.ReadAt, later.ReadAt)) > 0 {
+	if len(earlier.Readings) > 0 && cmp.Or(cmp.Compare(earlier.readingsAt(), later.readingsAt()), cmp.Compare(earlier.ReadAt, later.ReadAt)) > 0 {
 		u.Readings, u.ReadAt, u.GoodAt, u.FailingSince = earlier.Readings, earlier.ReadAt, earlier.GoodAt, earlier.FailingSince
 		u.Recommended = earlier.Recommended
 	}
-	u.SeenSince = max(later.SeenSince, earlier.SeenSince) // the time without sight that ended last
+	u.SeenSince = max(later.SeenSince, earlier.SeenSince) // the end of the latest gap
 	u.SettledAt = max(later.SettledAt, earlier.SettledAt)
-	switch cmp.Compare(earlier.EvaluatedAt, later.EvaluatedAt) { // it is what was answered last
+	switch cmp.Compare(earlier.EvaluatedAt, later.EvaluatedAt) { // the latest response wins
 	case 0:
 		u.Active = later.Active || earlier.Active
 	case 1:
@@ -50,9 +49,9 @@ func (r Record) Union(other Record) Record {
 	return u
 }
 
-// newsAt is when the readings were made or, where all of them have failed, since when they do. Who
-// has read nothing for a while says nothing against who has read meanwhile.
-func (r Record) newsAt() time.Duration {
+// readingsAt returns when the triggers were read or, if all failed, when the failures
+// began. That way one pod's repeated failures do not override another's successful read.
+func (r Record) readingsAt() time.Duration {
 	read := func(reading Reading) bool { return !reading.Failed() }
 	if len(r.Readings) == 0 || slices.ContainsFunc(r.Readings, read) {
 		return r.ReadAt
@@ -60,20 +59,19 @@ func (r Record) newsAt() time.Duration {
 	return r.FailingSince
 }
 
-// looksLater reports whether a record's count is newer than that of another on the same clock. An
-// evaluation may be later and its view of the cluster older. Of counts that nobody observes, the
-// later one may be of a replica that did not know the other: only more is news.
-func (r Record) looksLater(other Record) bool {
+// hasNewerCount compares two records on the same clock. The revision comes first, because
+// a later evaluation may have an older view of the cluster. A simulated count must also be
+// higher, because its pod may not have known the other.
+func (r Record) hasNewerCount(other Record) bool {
 	later := cmp.Or(cmp.Compare(r.Sight.Revision, other.Sight.Revision), cmp.Compare(r.EvaluatedAt, other.EvaluatedAt)) > 0
 	return later && (r.Observed() || r.Served > other.Served)
 }
 
-// upTo is the record once it knows of a later count, but for what the later record has noted since
-// this one was made. Where 20 ran and the later one has 14 and +4 since, 10 ran in between: 20 to 10
-// is what this one notes.
+// upTo advances r to the count before later's newer events, and returns those events. If r
+// has 20, and later has 14 after an event of +4, r records a change from 20 to 10.
 func (r Record) upTo(later Record) (known Record, since []algorithm.Event) {
 	if !r.Observed() {
-		if later.Observed() { // a shadow has gone live: what it imagined limits nothing that runs
+		if later.Observed() { // after shadow mode, simulated events must not limit real scaling
 			r.Events = nil
 		}
 		return r, nil
@@ -85,17 +83,17 @@ func (r Record) upTo(later Record) (known Record, since []algorithm.Event) {
 		to -= later.Events[first].Change
 	}
 	floor := int32(1)
-	if r.Replicas == 0 { // the one up to which it wakes is not known here, and all of it is no event
+	if r.Replicas == 0 { // the floor is unknown here, so scaling from zero is no event
 		floor = to
 	}
 	if to != r.Replicas {
-		r = r.moved(to, floor, later.Clock, true)
+		r = r.scaled(to, floor, later.Clock, true)
 		r.Replicas = to
 	}
 	return r, later.Events[first:]
 }
 
-// Shifted is the record on a clock that is ahead of its own.
+// Shifted returns the record with its clock and the times on it moved forward.
 func (r Record) Shifted(by time.Duration) Record {
 	r.Readings, r.Events = slices.Clone(r.Readings), slices.Clone(r.Events)
 	for i := range r.Readings {

@@ -194,7 +194,7 @@ func TestUnionWritesToNobodysEvents(t *testing.T) {
 func TestACountServesOneSpec(t *testing.T) {
 	trigger := Trigger{Counts: true, Query: scopedQuery{fakeQuery{"any", "cpu"}}}
 	for spec, want := range map[int32]bool{9: false, 10: true, 11: false} {
-		if got := (Reading{Query: "cpu", Spec: 10}).serves(trigger, spec); got != want {
+		if got := (Reading{Query: "cpu", Spec: 10}).matches(trigger, spec); got != want {
 			t.Errorf("computed from 10, serves %d: %v", spec, got)
 		}
 	}
