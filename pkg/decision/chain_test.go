@@ -12,9 +12,7 @@ import (
 
 var seedFlag = flag.Uint64("seed", 0, "seed of the random traces; 0 draws a new one for each run")
 
-// The figures of TestStepIsReconcile. A read every chainPause at the longest, and reads
-// that fail for no longer than chainOutage, are neither a gap nor blind time for a
-// policy of this interval.
+// At chainInterval, neither a pause of chainPause nor failures for chainOutage are a gap.
 const (
 	chainTraces      = 400
 	chainEvaluations = 100
@@ -23,26 +21,19 @@ const (
 	chainOutage      = 4*chainInterval - chainPause - time.Second
 )
 
-// TestStepIsReconcile is a link of the proof that Dashpot decides as the HPA does:
-// Reconcile is compared with the real controller elsewhere, and here Step with
-// Reconcile, whose deliberate differences are on. Random readings, failures, edits and
-// scaling by hand run through both, and what they decide must be the same.
+// The conformance tests compare Reconcile with the real HPA controller. This test compares
+// Step with Reconcile on random values, failures, edits and manual scaling.
 //
-// The traces stay where the two mean the same. Outside, Step differs on purpose:
-//   - every evaluation takes a reading: between two of them Step decides on the last one,
-//     and remembers no second recommendation for 45 s;
-//   - the formula compares with the count that was asked for, and not with the pods that a
-//     rollout happens to have;
-//   - nothing sleeps: there is no cooldown, and at least one replica always runs;
-//   - pauses and failures are too short to be gaps or blind time, which end with a sample;
-//   - the count follows each decision before the next evaluation, and nobody scales by hand
-//     or edits the bounds before it has: Step believes in a move when it sees it, the HPA
-//     when it has written it;
-//   - the count is never outside the bounds: there, the HPA does not look at its metrics
-//     and remembers no recommendation, while Step does; it goes back even if they fail,
-//     while Step holds; and its way back up to the minimum counts as a scale-up, while
-//     Step leaves that to whoever raised it.
-func TestStepIsReconcile(t *testing.T) {
+// The traces avoid the cases in which Step differs on purpose:
+//   - Cached values: Step records no second recommendation for 45 s.
+//   - Rollouts: Step's formula uses spec.replicas, not the number of pods.
+//   - Scale to zero and the cooldown.
+//   - Gaps in polling or metrics, which end with an extra recommendation.
+//   - Decisions not yet applied: Step records a scale event when it observes it, the HPA
+//     when it writes it.
+//   - Counts out of bounds: the HPA ignores its metrics, records no recommendation, returns
+//     to the bounds even if metrics fail, and counts the rise to the minimum as a scale-up.
+func TestStepMatchesReconcile(t *testing.T) {
 	seed := *seedFlag
 	if seed == 0 {
 		seed = rand.Uint64()

@@ -8,9 +8,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestFindings: what is in the way is named as a condition, with the cure for the
-// object that the user has.
-func TestFindings(t *testing.T) {
+func TestConditionsNameProblemAndFix(t *testing.T) {
 	asleep := HPA{Name: "worker", Target: 1000, Disabled: true}
 	for _, tt := range []struct {
 		name             string
@@ -81,9 +79,7 @@ func sharedBy(owners Owners) Decision {
 	return Decision{Key: Key{Target: "apps/Deployment/worker"}, HPA: HPA{Name: "native", Owners: owners}}
 }
 
-// TestNoFindings: an HPA that never sleeps may have any policy for waking, and one that
-// is at a zero of its own is well.
-func TestNoFindings(t *testing.T) {
+func TestHealthyHPAHasNoProblemConditions(t *testing.T) {
 	for name, d := range map[string]Decision{
 		"cannot wake, and need not": {Native: true, Mode: Stabilised, HPA: HPA{CannotWake: "only Percent policies"}},
 		"asleep":                    {Native: true, Mode: Stabilised, CanSleep: true, HPA: HPA{ScaledToZero: true}},

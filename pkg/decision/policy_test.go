@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// TestKindsInKeys: they are part of every key in Redis. A release that spelled them otherwise would
-// find no record.
-func TestKindsInKeys(t *testing.T) {
+// Kinds are part of every Redis key, so changing one would orphan stored state.
+func TestKindsInKeysAreStable(t *testing.T) {
 	for kind, want := range map[string]string{
 		KindScaledObject:     "ScaledObject/shop/worker/apps/Deployment/worker/jobs",
 		KindStabilizedMetric: "StabilizedMetric/shop/worker/apps/Deployment/worker/jobs",
@@ -18,15 +17,13 @@ func TestKindsInKeys(t *testing.T) {
 	}
 }
 
-// TestWrongPolicyCanSleep: one whose triggers could not be parsed is not told to be always active.
-func TestWrongPolicyCanSleep(t *testing.T) {
+func TestInvalidPolicyCanScaleToZero(t *testing.T) {
 	if d := Step(Input{Policy: &Policy{Invalid: ErrBadPolicy}, Observation: Observation{ToZero: true}}).Decision; !d.CanSleep {
 		t.Error("it cannot sleep")
 	}
 }
 
-// What is long takes the room of several, so that the room bounds the memory too.
-func TestPlaces(t *testing.T) {
+func TestLargeMetadataUsesMoreQuota(t *testing.T) {
 	for size, want := range map[int]int{0: 1, 500: 1, 1023: 1, 1024: 2, 60_000: 59} {
 		if got := (&Policy{Size: size}).Places(); got != want {
 			t.Errorf("%d bytes take %d places, want %d", size, got, want)

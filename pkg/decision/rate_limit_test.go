@@ -27,9 +27,7 @@ func advanceBy(in *Input, r Result, by time.Duration) {
 	in.Record, in.Elapsed, in.Now = r.Record, by, in.Now.Add(by)
 }
 
-// A shadow went from 2 to 10; the real workload, which it did not scale, has 3. When the
-// shadow goes live, what it only imagined must not bar the real workload from rising.
-func TestShadowGoesLive(t *testing.T) {
+func TestShadowEventsDoNotLimitRealScaling(t *testing.T) {
 	rate := algorithm.RatePolicy{Type: algorithm.PodsPolicy, Value: 8, Period: 10 * time.Minute}
 	in := perPod(rate, rate)
 	shadow := *in.Policy
@@ -49,9 +47,9 @@ func TestShadowGoesLive(t *testing.T) {
 	}
 }
 
-// Replica A is cut off from the store while B goes on and takes 10 down to 5. Both see the
-// rise to 6 that follows. When A is back, the limit downwards (5 in 10 minutes) still holds.
-func TestUnionKeepsTheLimit(t *testing.T) {
+// Pod A loses the store while B scales from 10 to 5. Both then see 6. When A reconnects, the
+// limit of 5 pods per 10 minutes still applies.
+func TestUnionKeepsRateLimit(t *testing.T) {
 	in := perPod(algorithm.RatePolicy{Type: algorithm.PodsPolicy, Value: 100, Period: time.Second}, algorithm.RatePolicy{Type: algorithm.PodsPolicy, Value: 5, Period: 10 * time.Minute})
 	in.Observation.Spec, in.Observation.Status = 10, 10
 	in.Outcomes = []Outcome{{Value: 10}}
@@ -88,8 +86,7 @@ func TestUnionKeepsTheLimit(t *testing.T) {
 	}
 }
 
-// What is held is kept also where a target is as large as pkg/source allows.
-func TestHoldAtALargeTarget(t *testing.T) {
+func TestHoldKeepsCountAtLargeTarget(t *testing.T) {
 	in := perPod(algorithm.RatePolicy{Type: algorithm.PodsPolicy, Value: 8, Period: time.Minute}, algorithm.RatePolicy{Type: algorithm.PodsPolicy, Value: 8, Period: time.Minute})
 	in.Policy.Target, in.Policy.Triggers[0].Target = 1e13, 1e13
 	in.Observation.Bounds.Max = 300

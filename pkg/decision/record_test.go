@@ -23,7 +23,7 @@ func busyRecord() Record {
 	}
 }
 
-func TestRecordSurvivesAStore(t *testing.T) {
+func TestRecordRoundTrip(t *testing.T) {
 	for name, r := range map[string]Record{"empty": {}, "busy": busyRecord()} {
 		data, err := MarshalRecord(r)
 		if err != nil {
@@ -36,7 +36,7 @@ func TestRecordSurvivesAStore(t *testing.T) {
 	}
 }
 
-func TestUnreadableRecords(t *testing.T) {
+func TestUnmarshalRejectsUnreadableRecords(t *testing.T) {
 	for _, c := range []struct {
 		data  string
 		newer bool
@@ -78,9 +78,7 @@ func FuzzUnmarshalRecord(f *testing.F) {
 	})
 }
 
-// Union must not depend on who is asked first, nor on being asked twice, and no window
-// and no cooldown may end earlier by it.
-func TestUnion(t *testing.T) {
+func TestUnionKeepsWindowsAndCooldown(t *testing.T) {
 	mine, theirs := busyRecord(), busyRecord()
 	theirs.Clock += 7 * time.Second // another clock, the same moment
 	theirs.History = algorithm.History{}.Add(102*time.Second, 50)
@@ -106,8 +104,7 @@ func TestUnion(t *testing.T) {
 	}
 }
 
-// TestUnionTakesTheLastAnswer: what was active a minute ago, and was allowed to sleep since, is not active.
-func TestUnionTakesTheLastAnswer(t *testing.T) {
+func TestUnionTakesLatestActivityResponse(t *testing.T) {
 	for _, test := range []struct {
 		evaluated, other time.Duration
 		want             bool

@@ -6,8 +6,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// A move is an event as far as it was asked for, of the moment at which it was.
-func TestStepNotesMoves(t *testing.T) {
+func TestStepRecordsScaleEvents(t *testing.T) {
 	unsure := func(in *Input) { in.Unsure = true }
 	earlier := func(events ...algorithm.Event) change {
 		return func(in *Input) { in.Record.Events, in.Record.Sight.Revision = events, 1 }
@@ -66,8 +65,7 @@ func TestStepNotesMoves(t *testing.T) {
 	})
 }
 
-// A count that somebody else sets again and again within an hour.
-func TestStepIsOverruled(t *testing.T) {
+func TestStepDetectsRepeatedOverrides(t *testing.T) {
 	asked := func(most int32) change { // of an HPA with a window of its own
 		return func(in *Input) {
 			in.Observation.HPA.Opaque = []string{"spec.behavior is not set"}
@@ -127,8 +125,7 @@ func TestStepIsOverruled(t *testing.T) {
 	})
 }
 
-// Whose zero a native workload's is.
-func TestStepNotesZero(t *testing.T) {
+func TestStepTracksWhetherHPAScaledToZero(t *testing.T) {
 	says := func(toZero, disabled bool) change {
 		return func(in *Input) { in.Observation.HPA.ScaledToZero, in.Observation.HPA.Disabled = toZero, disabled }
 	}
@@ -180,8 +177,7 @@ func TestStepNotesZero(t *testing.T) {
 	})
 }
 
-// What is stored: what is new, and that a count is yet to be reached.
-func TestStepFinishes(t *testing.T) {
+func TestStepStoresChangesAndPendingScales(t *testing.T) {
 	asks := func(served, lowest, highest int32) change {
 		return func(in *Input) {
 			in.Record.Served, in.Record.Lowest, in.Record.Highest = served, lowest, highest

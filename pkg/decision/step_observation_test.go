@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Somebody has seen 8 replicas at revision 50, 10 s ago.
-func TestTheLaterSightCounts(t *testing.T) {
+// Another pod observed 8 replicas at revision 50, 10 s ago.
+func TestNewerObservationWins(t *testing.T) {
 	for name, test := range map[string]struct {
 		revision uint64
 		since    time.Duration
@@ -55,8 +55,7 @@ func TestTheLaterSightCounts(t *testing.T) {
 
 func simulated(in Input) bool { return in.Observation.OpenLoop || in.Policy.Shadow }
 
-// What runs is told anew when a quarter of the two minutes has passed for which it counts.
-func TestStepRenewsItsSight(t *testing.T) {
+func TestStepRenewsStoredObservation(t *testing.T) {
 	seen := func(by float64) change {
 		return func(in *Input) {
 			in.Observation.Revision, in.Record.Sight = 1, Sight{1, second(10_002 - by)}
@@ -72,8 +71,7 @@ func TestStepRenewsItsSight(t *testing.T) {
 	})
 }
 
-// Another's look counts for two intervals, where they are longer than two minutes.
-func TestSightOfARareReader(t *testing.T) {
+func TestObservationTTLCoversTwoIntervals(t *testing.T) {
 	for _, c := range []struct {
 		ago  time.Duration
 		want bool
@@ -87,9 +85,7 @@ func TestSightOfARareReader(t *testing.T) {
 	}
 }
 
-// What another process has seen since stands in for what is observed, but for a shadow,
-// which goes by what it has decided itself.
-func TestWhoseViewIsTheLatest(t *testing.T) {
+func TestCatchUpAppliesExceptInShadowMode(t *testing.T) {
 	for name, c := range map[string]struct {
 		change change
 		want   int32

@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// What is read is filed, and what fails leaves the last reading in place.
-func TestStepFilesReadings(t *testing.T) {
+func TestStepCachesValuesAndKeepsThemOnFailure(t *testing.T) {
 	neverRead := func(in *Input) { in.Record.Readings = nil }
 	answers := func(o Outcome) change { return func(in *Input) { in.Outcomes = []Outcome{o} } }
 	testSteps(t, []stepRow{
@@ -78,8 +77,7 @@ func TestStepFilesReadings(t *testing.T) {
 	})
 }
 
-// A time in which all reads failed ends: it is no quiet time, and a long one no sight.
-func TestStepEndsBlindTime(t *testing.T) {
+func TestStepEndsMetricsGap(t *testing.T) {
 	never := func(in *Input) { in.Record.EverActive = false }
 	interval := func(in *Input) { in.Policy.Interval = second(12) }
 	testSteps(t, []stepRow{
@@ -156,8 +154,7 @@ func TestStepEndsBlindTime(t *testing.T) {
 	})
 }
 
-// A time in which nobody asked ends: what was is taken to have lasted.
-func TestStepEndsAGap(t *testing.T) {
+func TestStepEndsPollingGap(t *testing.T) {
 	gap := func(seconds float64) change {
 		return both(ago(readAt, seconds), ago(goodAt, seconds), ago(lastActive, 70), func(in *Input) { in.Record.Recommended = 7 })
 	}
@@ -240,8 +237,7 @@ func TestStepEndsAGap(t *testing.T) {
 	})
 }
 
-// What is answered where nothing can be read.
-func TestStepHolds(t *testing.T) {
+func TestStepHoldsCountWhenReadsFail(t *testing.T) {
 	testSteps(t, []stepRow{
 		{
 			"what runs", fails,

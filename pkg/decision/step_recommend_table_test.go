@@ -8,8 +8,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// The band within which a reading asks for what there is: ours, the HPA's, or its default.
-func TestStepTolerates(t *testing.T) {
+func TestStepAppliesTolerance(t *testing.T) {
 	unseen := func(in *Input) { in.Observation.HPA = HPA{} }
 	wide := func(in *Input) { in.Observation.HPA.Tolerance = algorithm.Tolerance{Down: 0.3, Up: 0.3} }
 	ours := func(in *Input) { in.Policy.Behavior.ScaleUp.Tolerance = 0.2 }
@@ -62,8 +61,7 @@ func TestStepTolerates(t *testing.T) {
 	})
 }
 
-// What takes the place of a reading when none has been good for long enough.
-func TestStepFallsBack(t *testing.T) {
+func TestStepFallsBackAfterFailures(t *testing.T) {
 	to := func(replicas int32, static bool) change {
 		return func(in *Input) {
 			in.Policy.Fallback = &Fallback{After: second(30), Replicas: replicas, Static: static}
@@ -180,9 +178,7 @@ func TestStepFallsBack(t *testing.T) {
 	})
 }
 
-// One of two triggers that cannot be read may have work: the other's count is taken, and
-// nothing sleeps.
-func TestStepOneIsUnread(t *testing.T) {
+func TestUnreadableTriggerBlocksScaleToZero(t *testing.T) {
 	busy := both(beside(12), func(in *Input) { in.Policy.Triggers[1].Activation = math.MaxFloat64 })
 	quiet := both(failed, ago(lastActive, 200), ago(failingSince, 200), ago(readingAt, 200), busy)
 	testSteps(t, []stepRow{
@@ -208,8 +204,7 @@ func TestStepOneIsUnread(t *testing.T) {
 	})
 }
 
-// What counts as work, and when it last was.
-func TestStepNotesActivity(t *testing.T) {
+func TestStepRecordsActivity(t *testing.T) {
 	testSteps(t, []stepRow{
 		{"later than on file", ago(lastActive, 3), "", "stored LastActive 10000"},
 		{"earlier than on file", ago(lastActive, 1), "LastActive 10001, CooldownUntil 10121", ""},
@@ -239,8 +234,7 @@ func TestStepNotesActivity(t *testing.T) {
 	})
 }
 
-// The count after windows, policies and bounds, and until when it is held.
-func TestStepCounts(t *testing.T) {
+func TestStepAppliesWindowsPoliciesAndBounds(t *testing.T) {
 	slow := func(in *Input) {
 		in.Policy.Behavior.ScaleUp.Policies = []algorithm.RatePolicy{{Type: algorithm.PodsPolicy, Value: 2, Period: 30 * time.Second}}
 		in.Record.Events = []algorithm.Event{{At: second(9_990), Change: 1}}

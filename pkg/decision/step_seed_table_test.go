@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// The decision that all others are compared with, in full.
-func TestStepOrdinarily(t *testing.T) {
+// The other table tests are compared with this decision.
+func TestStepBaselineDecision(t *testing.T) {
 	in := ordinary()
 	nothing := make([]field, reflect.TypeFor[Decision]().NumField())
 	const want = "Mode stabilised, Err <nil>, Replicas 4, Awake true, Active true, Value 4, Held <nil>, Current 4, Status 4, Running 4, Bounds 1-20, " +
@@ -18,8 +18,7 @@ func TestStepOrdinarily(t *testing.T) {
 	}
 }
 
-// From what a decision begins: what runs or was served last, and within which bounds.
-func TestStepBegins(t *testing.T) {
+func TestStepResolvesCurrentReplicasAndBounds(t *testing.T) {
 	testSteps(t, []stepRow{
 		{"as ever", func(*Input) {}, "", ""},
 		{"unsaved", func(in *Input) { in.Unsaved = true }, "", "stored"},
@@ -80,8 +79,7 @@ func TestStepBegins(t *testing.T) {
 	})
 }
 
-// What a record without memory becomes, and one that has lost some of it.
-func TestStepSeeds(t *testing.T) {
+func TestStepSeedsNewOrLostState(t *testing.T) {
 	blind := func(in *Input) { in.Blind = true }
 	lost := func(in *Input) { in.Lost = true }
 	another := func(in *Input) { in.Observation.UID = "new" }
@@ -161,9 +159,7 @@ func TestStepSeeds(t *testing.T) {
 	})
 }
 
-// A later count that another process has seen stands in for what this one sees, for two
-// minutes.
-func TestStepCatchesUp(t *testing.T) {
+func TestStepUsesNewerStoredObservation(t *testing.T) {
 	outdated := func(replicas int32, seconds float64) change {
 		return func(in *Input) {
 			in.Observation.Revision, in.Observation.Spec, in.Observation.Status = 6, replicas, replicas

@@ -10,9 +10,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestShadowSendsAsPassThrough: through random lives of a workload, what a shadow sends at
-// each request is what pass-through sends, though it decides and remembers something else.
-func TestShadowSendsAsPassThrough(t *testing.T) {
+func TestShadowResponsesMatchPassThrough(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 7))
 	differ := 0
 	for range 300 {
@@ -91,9 +89,7 @@ func outcomesFor(random *rand.Rand, p *Policy) []Outcome {
 	return outcomes
 }
 
-// TestACountIsReadAsItIsSent: what pods use is set in relation to what runs by the tolerance
-// of whoever gets the count: ours where we decide, in shadow the HPA's.
-func TestACountIsReadAsItIsSent(t *testing.T) {
+func TestQueryScopeUsesToleranceOfSentValue(t *testing.T) {
 	behavior := algorithm.DefaultBehavior()
 	behavior.ScaleDown.Tolerance, behavior.ScaleUp.Tolerance = 0.3, 0.3
 	hpa := HPA{Target: 1000, Tolerance: algorithm.Tolerance{Down: 0.1, Up: 0.2}}
@@ -112,10 +108,7 @@ func TestACountIsReadAsItIsSent(t *testing.T) {
 	}
 }
 
-// A native shadow that fails to read one trigger keeps its own count, whatever passing
-// through would make of the other trigger; and where passing through fails, the shadow
-// goes on with its own.
-func TestAShadowsOwnCount(t *testing.T) {
+func TestShadowCountIsIndependentOfPassThrough(t *testing.T) {
 	behavior := algorithm.DefaultBehavior()
 	behavior.ScaleDown.Window = 0
 	in := Input{
@@ -166,9 +159,7 @@ type shadowStep struct {
 	want     int32
 }
 
-// One pod per minute, up and down, is one also where nobody observes what was decided: the
-// graph of a shadow is what its user decides by.
-func TestSimulatedCountsKeepToRates(t *testing.T) {
+func TestSimulatedCountsObeyRateLimits(t *testing.T) {
 	behavior := algorithm.DefaultBehavior()
 	behavior.ScaleUp.Policies = []algorithm.RatePolicy{{Type: algorithm.PodsPolicy, Value: 1, Period: time.Minute}}
 	behavior.ScaleDown.Policies, behavior.ScaleDown.Window = behavior.ScaleUp.Policies, 0

@@ -10,8 +10,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestAllocations counts what one decision asks of the garbage collector.
-func TestAllocations(t *testing.T) {
+func TestStepAllocations(t *testing.T) {
 	type variant struct {
 		name   string
 		change func(*Input)
@@ -77,8 +76,7 @@ func failing(in *Input) {
 	in.Record.Readings = []Reading{reading}
 }
 
-// A decision may be kept while its record goes on: what it tells does not change.
-func TestADecisionKeepsItsTraces(t *testing.T) {
+func TestTracesAreUnchangedByLaterSteps(t *testing.T) {
 	in := watched(t, 20, signals()[1])
 	first := Step(in)
 	told := Explain(first.Decision)
@@ -98,8 +96,7 @@ func TestADecisionKeepsItsTraces(t *testing.T) {
 	}
 }
 
-// Of several triggers, the error names each that failed on a line of its own.
-func TestHeldForSeveralTriggers(t *testing.T) {
+func TestHoldErrorNamesEachFailedTrigger(t *testing.T) {
 	in := watched(t, 20, signals()[1])
 	several(2)(&in)
 	in.Record.Readings[3].At -= time.Hour
@@ -110,8 +107,7 @@ func TestHeldForSeveralTriggers(t *testing.T) {
 	}
 }
 
-// What pods use is never work, whatever it is.
-func TestTracesOfAnOnlooker(t *testing.T) {
+func TestResourceTriggerTraceIsNeverActive(t *testing.T) {
 	in := ordinary()
 	onlooks(&in)
 	if got := Step(in).Decision.Basis.Triggers(); len(got) != 1 || got[0].Activation != nil {
@@ -119,8 +115,7 @@ func TestTracesOfAnOnlooker(t *testing.T) {
 	}
 }
 
-// Traces say what was not usable, and why.
-func TestTracesOfWhatWasNotUsable(t *testing.T) {
+func TestTracesExplainUnusableValues(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(*Input)
@@ -158,8 +153,7 @@ func TestStepperIsReusable(t *testing.T) {
 	}
 }
 
-// What is on file is recommended again once it has served for 45 s, unless there is no work.
-func TestStepRemembersAgain(t *testing.T) {
+func TestCachedRecommendationIsRenewedAfterGapLimit(t *testing.T) {
 	serves := func(seconds, jobs float64) change {
 		return both(ago(readingAt, seconds), onFile(jobs), func(in *Input) {
 			in.Policy.Interval = time.Minute
@@ -175,10 +169,9 @@ func TestStepRemembersAgain(t *testing.T) {
 	})
 }
 
-// An HPA of KEDA's with its usual window of 5 minutes, 20 pods and work for 5, while every tenth
-// read fails: its pods go after 5 minutes, as they do behind KEDA's own scaler, whose errors
-// the HPA does not remember. The count that runs, sent in place of an error, it would.
-func TestAFailedReadBeginsNoWindow(t *testing.T) {
+// Sending the current count for each failed read would keep the HPA's window full. With KEDA's
+// own scaler, the HPA gets an error and records nothing.
+func TestFailedReadDoesNotRestartHPAWindow(t *testing.T) {
 	in := ordinary()
 	in.Policy.Behavior, in.Policy.Interval, in.Policy.Target, in.Record, in.Elapsed = nil, 15*time.Second, 5000, Record{}, 0
 	in.Observation.HPA = HPA{Name: "keda-hpa", Target: 5000, Tolerance: algorithm.Tolerance{Down: 0.1, Up: 0.1}}
@@ -209,9 +202,9 @@ func TestAFailedReadBeginsNoWindow(t *testing.T) {
 	}
 }
 
-// While pods come and go, P times the target is not what keeps P: within its tolerance the
-// HPA takes S. 20 of 22 is.
-func TestHeldCountsLandInPassThrough(t *testing.T) {
+// Within its tolerance the HPA takes status.replicas, so spec.replicas times the target does
+// not hold the count.
+func TestPassThroughHoldsCountDuringRollout(t *testing.T) {
 	in := Input{
 		Policy: &Policy{Metric: "m", Target: 1000, Interval: time.Second, Triggers: []Trigger{
 			{Type: "fake", Target: 1000, Query: fakeQuery{"s", "list jobs"}},
@@ -228,10 +221,7 @@ func TestHeldCountsLandInPassThrough(t *testing.T) {
 	}
 }
 
-// TestSharedPassThrough: a policy without behavior that KEDA asks for by the name of a
-// StabilizedMetric, whose target there is 1, sends the reading in that unit: 37 jobs at 5
-// each are 7.4, which is 8 replicas. So does one in shadow.
-func TestSharedPassThrough(t *testing.T) {
+func TestSharedPolicyConvertsPassThroughValue(t *testing.T) {
 	behavior := algorithm.DefaultBehavior()
 	for name, own := range map[string]Policy{
 		"pass-through": {},

@@ -9,9 +9,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestSmallStepsAreSavedUp: an HPA with the usual tolerance of 0.1 follows a policy of steps
-// that are too small for it, in larger ones and no faster. It syncs every 15 s.
-func TestSmallStepsAreSavedUp(t *testing.T) {
+func TestSmallStepsAccumulateAtPolicyRate(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		from      int32
@@ -88,9 +86,7 @@ func (h *follower) follow(jobs float64, lasts, every time.Duration) {
 	}
 }
 
-// A bound of the policy's own that the HPA does not go to, because of its tolerance, neither
-// keeps the count there nor lets it past: after the first load comes the second.
-func TestBoundsBehindATolerance(t *testing.T) {
+func TestBoundInsideToleranceNeitherBlocksNorIsExceeded(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		from       int32
@@ -124,8 +120,7 @@ func TestBoundsBehindATolerance(t *testing.T) {
 	}
 }
 
-// Steps are saved up for whoever asks seldom, too: each minute is a gap.
-func TestStepsAreSavedUpOverGaps(t *testing.T) {
+func TestStepsAccumulateAcrossPollingGaps(t *testing.T) {
 	behavior := algorithm.DefaultBehavior()
 	behavior.ScaleDown.Window, behavior.ScaleDown.Policies = 0, []algorithm.RatePolicy{pods(1, 60)}
 	h := newFollower(20, behavior, 0.1)
@@ -135,9 +130,7 @@ func TestStepsAreSavedUpOverGaps(t *testing.T) {
 	}
 }
 
-// A step is as large as the HPA wants it once as many periods have passed without a move, of
-// those that were seen.
-func TestStepSavesUp(t *testing.T) {
+func TestAccumulatedStepWaitsForItsPeriods(t *testing.T) {
 	slowly := func(in *Input) {
 		in.Policy.Behavior.ScaleUp.Policies, in.Policy.Behavior.ScaleDown.Policies = []algorithm.RatePolicy{pods(1, 15)}, []algorithm.RatePolicy{pods(1, 15)}
 		in.Record.History, in.Record.Sight.Revision = algorithm.History{}, 1

@@ -20,11 +20,10 @@ var update = flag.Bool("update", false, "rewrite the golden traces; commit only 
 // epoch is when every trace starts.
 var epoch = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 
-// TestTraces replays testdata/*.trace. A trace is a lab notebook: settings, then
-// one line per request with what was observed (P, S), what was read (read=37, fail,
-// or nothing: the reading on file serves) and, behind the arrow, what was decided.
-// P=+ follows the last decision, as an HPA and KEDA without cooldown would.
-func TestTraces(t *testing.T) {
+// Each file in testdata has settings, then one line per request: spec.replicas (P),
+// status.replicas (S), the read (read=37, fail, or none for the cached value) and, after the
+// arrow, the decision. P=+ applies the previous decision.
+func TestGoldenTraces(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.trace")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no traces: %v", err)

@@ -85,9 +85,7 @@ func remembered(r Record) string {
 	return text
 }
 
-// TestUnionProperty: what replicas remember adds up to the same whoever adds it to whom,
-// in any order and as often as they like.
-func TestUnionProperty(t *testing.T) {
+func TestUnionIsOrderIndependentAndIdempotent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b, c := drawReplica(t, "a", drawEvents(t)), drawReplica(t, "b", drawEvents(t)), drawReplica(t, "c", drawEvents(t))
 		a.Active = rapid.Bool().Draw(t, "a: active")
@@ -115,12 +113,9 @@ func TestUnionProperty(t *testing.T) {
 	})
 }
 
-// TestUnionNeverLowersAnAnswer: whatever is read next, a replica that has learnt what
-// another remembers decides no less than either of the two would have alone, and puts
-// nothing to sleep that either would keep awake. Scale events are those that all share:
-// a limit is no memory of what was wanted. And neither has a gap, of which the one that
-// read last has seen more.
-func TestUnionNeverLowersAnAnswer(t *testing.T) {
+// The records share their scale events and have no gaps, because either could rightly lower
+// the result.
+func TestUnionNeverLowersDecision(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		events := drawEvents(t)
 		a, b := drawReplica(t, "a", events), drawReplica(t, "b", events)

@@ -12,7 +12,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-func TestALayoutHasItsNumber(t *testing.T) {
+func TestMarshalWritesVersionAndRejectsNaN(t *testing.T) {
 	data, err := MarshalRecord(Record{})
 	if err != nil || !strings.HasPrefix(string(data), `{"v":1,`) {
 		t.Errorf("got %s, %v", data, err)
@@ -22,8 +22,7 @@ func TestALayoutHasItsNumber(t *testing.T) {
 	}
 }
 
-// A time that cannot be read ends the decoding there, before or after the number.
-func TestANewerLayoutIsToldByItsNumber(t *testing.T) {
+func TestNewerVersionIsDetectedDespiteDecodeError(t *testing.T) {
 	for data, newer := range map[string]bool{
 		`{"time":"long ago","v":2}`: true,
 		`{"v":2,"time":"long ago"}`: true,
@@ -42,8 +41,7 @@ func TestANewerLayoutIsToldByItsNumber(t *testing.T) {
 	}
 }
 
-// Every moment of the later readings is on the clock of the union.
-func TestUnionTakesReadingsWithTheirTimes(t *testing.T) {
+func TestUnionShiftsReadingTimes(t *testing.T) {
 	r := Record{Time: epoch, UID: "its", Clock: 100 * time.Second, ReadAt: 10 * time.Second, Recommended: 1}
 	other := Record{
 		Seeded: true, Clock: 20 * time.Second, ReadAt: 15 * time.Second, GoodAt: 12 * time.Second, FailingSince: 13 * time.Second, Recommended: 7,
@@ -59,19 +57,15 @@ func TestUnionTakesReadingsWithTheirTimes(t *testing.T) {
 	}
 }
 
-// A record without readings has none to give, whenever it was last read: those of a time
-// that nobody can measure are dropped.
-func TestUnionLosesNoReadings(t *testing.T) {
+func TestUnionKeepsReadingsIfOtherHasNone(t *testing.T) {
 	r := Record{Clock: time.Minute, ReadAt: time.Second, Readings: []Reading{{Query: "list jobs"}}}
 	if u := r.Union(Record{Seeded: true, Clock: time.Minute, ReadAt: 30 * time.Second}); len(u.Readings) != 1 || u.ReadAt != time.Second {
 		t.Errorf("got %+v", u)
 	}
 }
 
-// A process that has been alone, and could not read either, has nothing to say against what another
-// has read since: its fallback would be due at once. What was read before that is no news, though by
-// a clock that is a millisecond ahead it is a millisecond newer than the same reading here.
-func TestUnionTakesTheLatestNews(t *testing.T) {
+// Otherwise an isolated pod's failures would make the fallback due at once.
+func TestUnionPrefersReadMadeAfterFailuresBegan(t *testing.T) {
 	failed := Record{
 		Seeded: true, Clock: time.Minute, ReadAt: 55 * time.Second, GoodAt: 20 * time.Second, FailingSince: 30 * time.Second,
 		Readings: []Reading{{Known: true, Error: "timed out"}},
@@ -96,8 +90,7 @@ func TestUnionTakesTheLatestNews(t *testing.T) {
 	}
 }
 
-// Readings that were dropped, because nobody knows how old they are, do not come back.
-func TestUnionFindsNoOldReadings(t *testing.T) {
+func TestUnionDoesNotRestoreDroppedReadings(t *testing.T) {
 	dropped := Record{Seeded: true, Clock: time.Minute, ReadAt: 50 * time.Second}
 	read := Record{Seeded: true, Clock: time.Minute, ReadAt: 40 * time.Second, Readings: []Reading{{Known: true}}}
 	if u := dropped.Union(read); len(u.Readings) > 0 {
@@ -105,9 +98,8 @@ func TestUnionFindsNoOldReadings(t *testing.T) {
 	}
 }
 
-// The count is the one that was seen last, and the move to it an event. 10 ran at 20 s, and 8 to
-// 10 were served.
-func TestUnionTakesTheLaterCount(t *testing.T) {
+// At 20 s, 10 replicas ran and 8 to 10 had been served.
+func TestUnionTakesNewerObservedCount(t *testing.T) {
 	look := func(replicas, lowest, highest int32, revision uint64, at time.Duration, events ...algorithm.Event) Record {
 		return Record{
 			Clock: time.Minute, Seeded: true, Replicas: replicas, Served: lowest, Lowest: lowest, Highest: highest,
@@ -153,8 +145,7 @@ func TestUnionTakesTheLaterCount(t *testing.T) {
 	}
 }
 
-// Who was overruled is remembered with the last time, whoever has noted it.
-func TestUnionRemembersOverruling(t *testing.T) {
+func TestUnionKeepsLatestOverride(t *testing.T) {
 	by := func(to int32, times int, at time.Duration) Record {
 		return Record{Clock: time.Minute, Seeded: true, Overruled: Overruled{to, times, at}}
 	}
@@ -166,9 +157,7 @@ func TestUnionRemembersOverruling(t *testing.T) {
 	}
 }
 
-// Of counts that nobody observes, what another replica served later counts if it is more: it
-// may not have known of this one's.
-func TestUnionOfCountsThatNobodySees(t *testing.T) {
+func TestUnionTakesLaterSimulatedCountOnlyIfHigher(t *testing.T) {
 	served := func(replicas int32, at time.Duration) Record {
 		return Record{Clock: time.Minute, Seeded: true, Served: replicas, Replicas: 10, Lowest: 8, Highest: 12, EvaluatedAt: at}
 	}
@@ -180,8 +169,7 @@ func TestUnionOfCountsThatNobodySees(t *testing.T) {
 	}
 }
 
-// A record may have room behind its events: it is its own.
-func TestUnionWritesToNobodysEvents(t *testing.T) {
+func TestUnionDoesNotAppendToSharedEvents(t *testing.T) {
 	room := make([]algorithm.Event, 1)
 	r := Record{Events: room[:0]}
 	u := r.Union(Record{Seeded: true, Events: []algorithm.Event{{At: time.Second, Change: 3}}})
@@ -190,8 +178,7 @@ func TestUnionWritesToNobodysEvents(t *testing.T) {
 	}
 }
 
-// A count was computed from one spec.replicas, and serves neither more nor fewer.
-func TestACountServesOneSpec(t *testing.T) {
+func TestCountReadingMatchesOneSpecOnly(t *testing.T) {
 	trigger := Trigger{Counts: true, Query: scopedQuery{fakeQuery{"any", "cpu"}}}
 	for spec, want := range map[int32]bool{9: false, 10: true, 11: false} {
 		if got := (Reading{Query: "cpu", Spec: 10}).matches(trigger, spec); got != want {
@@ -200,9 +187,7 @@ func TestACountServesOneSpec(t *testing.T) {
 	}
 }
 
-// Nor by a source that fails while it sleeps, and answers again: the time in between is no
-// cooldown that goes on. The workload was put to sleep between two readings.
-func TestNothingIsWokenByAnOutage(t *testing.T) {
+func TestSourceOutageDoesNotActivate(t *testing.T) {
 	for name, native := range map[string]bool{"KEDA": false, "a native HPA": true} {
 		in := Input{
 			Policy: quietUnion(), Now: epoch,
@@ -234,9 +219,7 @@ func TestNothingIsWokenByAnOutage(t *testing.T) {
 	}
 }
 
-// The time without sight that ended last is that of the union, whoever saw it; a record
-// without a past has seen none.
-func TestUnionIsInSightSinceTheLast(t *testing.T) {
+func TestUnionTakesLatestGapEnd(t *testing.T) {
 	for name, c := range map[string]struct {
 		mine, theirs time.Duration // ago
 		seeded       bool

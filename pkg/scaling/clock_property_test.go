@@ -104,13 +104,10 @@ func (b *bentStore) record() Record {
 // requestKey is where the record of request("a") is.
 var requestKey = request("a").key()
 
-// TestClockProperty: whatever the store's clock does, an evaluation ages a record by no
-// more than the time for which its process has not seen it, and one that never saw it by
-// no more than a minute; no time runs backwards. Without a jump the record ages as
-// it should, to the nanosecond. So a window, and a cooldown, ends early by at most one gap
-// between two evaluations of a process for each time that the clock was wrong, and where
-// one process asks it never does.
-func TestClockProperty(t *testing.T) {
+// A record ages by at most the time since the pod last saw it, or a minute if it never has.
+// Time never runs backward, and is exact without a jump. So each jump shortens a window or
+// cooldown by at most one interval between a pod's evaluations.
+func TestStoreClockJumpsHaveBoundedEffect(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {
 			b := newBentStore(rapid.IntRange(1, 3).Draw(t, "processes"))

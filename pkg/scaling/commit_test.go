@@ -15,9 +15,7 @@ func given(jobs float64) Request {
 	return req
 }
 
-// What was decided is stored, or there is something to step again on: the record of who was
-// faster, with what that one has seen, or what this process alone remembers.
-func TestStore(t *testing.T) {
+func TestStoreSavesOrPreparesRetry(t *testing.T) {
 	type result struct {
 		stored, outrun bool
 		// degraded and unsure are of the evaluation, sure is what is remembered for the next.
@@ -59,8 +57,7 @@ func TestStore(t *testing.T) {
 	}
 }
 
-// A request that reads and stores goes to the store twice: to load, and to swap.
-func TestRoundTrips(t *testing.T) {
+func TestRequestMakesTwoStoreRoundTrips(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.source.set("a", 30, false)
@@ -71,8 +68,7 @@ func TestRoundTrips(t *testing.T) {
 	})
 }
 
-// What a caller has just read is newer than what another replica has stored meanwhile.
-func TestGivenOutcomesAreTheNewest(t *testing.T) {
+func TestProvidedOutcomesWinAfterConflict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.store.before = func() { wantReplicas(t, r.replica().Evaluate(t.Context(), given(30)), 6) }
@@ -97,8 +93,7 @@ func (r *rig) busy(t *testing.T, jobs float64) (swaps *int) {
 	return swaps
 }
 
-// Who is too slow ten times takes what the tenth winner has decided.
-func TestTenRacesLost(t *testing.T) {
+func TestConflictRetriesAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		swaps := r.busy(t, 20)

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// An answer is that of the decision, whatever it is.
-func TestAnswer(t *testing.T) {
+func TestAnswerMatchesDecision(t *testing.T) {
 	for name, c := range map[string]struct {
 		running int32
 		jobs    float64
@@ -33,8 +32,7 @@ func TestAnswer(t *testing.T) {
 	}
 }
 
-// Others' records stay as they are.
-func TestForgetIsOfOneObject(t *testing.T) {
+func TestForgetAffectsOneObject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		versions := map[string]Version{}
@@ -64,9 +62,8 @@ func TestForgetIsOfOneObject(t *testing.T) {
 // key is where the record of a request is.
 func (q Request) key() Key { return Key{Ref: q.Ref, Target: "apps/Deployment/worker"} }
 
-// A record lives as long as anything in it matters, and as a policy is remembered; an empty
-// one as long as another process may remember what it replaces.
-func TestTimesToLive(t *testing.T) {
+// A cleared record must outlive other pods' copies of the one that it replaces.
+func TestStoredAndClearedRecordTTLs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, idle := range []time.Duration{10 * time.Minute, 3 * time.Hour} {
 			r := newRig(4)
@@ -85,8 +82,7 @@ func TestTimesToLive(t *testing.T) {
 	})
 }
 
-// The object of a request is known where the cluster does not show it.
-func TestUIDOfARequest(t *testing.T) {
+func TestRequestUIDIsUsedIfNoneIsObserved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for observed, want := range map[string]string{"": "asked", "seen": "seen"} {
 			r := newRig(4)
@@ -101,8 +97,7 @@ func TestUIDOfARequest(t *testing.T) {
 	})
 }
 
-// A swap that failed may have been made, and what others stored meanwhile is not seen.
-func TestAFailedSwapIsDoubted(t *testing.T) {
+func TestFailedSwapLeavesStateUnverified(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.Evaluate(t.Context(), request("a"))
@@ -119,8 +114,7 @@ func TestAFailedSwapIsDoubted(t *testing.T) {
 	})
 }
 
-// An evaluation that is over keeps nothing: it is the next request's.
-func TestAnEvaluationLetsGo(t *testing.T) {
+func TestPooledEvaluationIsReset(t *testing.T) {
 	r, req := newRig(4), request("a")
 	v := r.begin()
 	v.run(t.Context(), &req)

@@ -13,7 +13,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-func TestOneReadPerIntervalHoweverManyAsk(t *testing.T) {
+func TestRequestsShareOneReadPerInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		r.source.set("a", 37, false)
@@ -31,7 +31,7 @@ func TestOneReadPerIntervalHoweverManyAsk(t *testing.T) {
 	})
 }
 
-func TestReadingsAreSharedByReplicas(t *testing.T) {
+func TestPodsShareCachedValues(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		r.source.set("a", 37, false)
@@ -45,7 +45,7 @@ func TestReadingsAreSharedByReplicas(t *testing.T) {
 	})
 }
 
-func TestAHungSourceCostsOneCallerItsPatience(t *testing.T) {
+func TestHungSourceDelaysOnlyOneRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(6)
 		r.source.set("a", 30, false)
@@ -82,7 +82,7 @@ func TestAHungSourceCostsOneCallerItsPatience(t *testing.T) {
 	})
 }
 
-func TestTheLoserStepsOnTheWinnersReadings(t *testing.T) {
+func TestConflictRetryUsesWinnersValues(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		other := r.replica()
@@ -95,7 +95,7 @@ func TestTheLoserStepsOnTheWinnersReadings(t *testing.T) {
 	})
 }
 
-func TestNoClockMovesAWindow(t *testing.T) {
+func TestClockJumpDoesNotMoveWindow(t *testing.T) {
 	for _, jump := range []time.Duration{10 * time.Minute, -10 * time.Minute} {
 		t.Run(jump.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -117,7 +117,7 @@ func TestNoClockMovesAWindow(t *testing.T) {
 	}
 }
 
-func TestAProcessThatNeverSawTheKeyTrustsNoLongAge(t *testing.T) {
+func TestNewPodDistrustsLargeRecordAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(6)
 		r.source.set("a", 30, false)
@@ -131,7 +131,7 @@ func TestAProcessThatNeverSawTheKeyTrustsNoLongAge(t *testing.T) {
 	})
 }
 
-func TestStoreOutageOnlyRaises(t *testing.T) {
+func TestStoreOutagePausesScaleDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(6)
 		r.source.set("a", 30, false)
@@ -164,7 +164,7 @@ func TestStoreOutageOnlyRaises(t *testing.T) {
 	})
 }
 
-func TestALostStoreWakesNothingAndDropsNothing(t *testing.T) {
+func TestLostStateNeitherActivatesNorScalesDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.source.set("a", 0, false)
@@ -192,7 +192,7 @@ func TestALostStoreWakesNothingAndDropsNothing(t *testing.T) {
 	})
 }
 
-func TestWhatCannotBeServed(t *testing.T) {
+func TestUnservableRequestHoldsOrFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		bad := request("a")
 		p := *bad.Policy
@@ -223,8 +223,7 @@ func TestWhatCannotBeServed(t *testing.T) {
 	})
 }
 
-// What an HPA does not get for its selector is a failure, of which everybody is told.
-func TestAnHPAThatIsNotSelected(t *testing.T) {
+func TestSelectorMismatchIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.observer.obs.HPA.Name, r.observer.obs.HPA.Selector = "worker", "queue=mails"
@@ -246,7 +245,7 @@ func TestAnHPAThatIsNotSelected(t *testing.T) {
 	})
 }
 
-func TestAScaledJobIsServedWithoutARecord(t *testing.T) {
+func TestScaledJobStoresNoRecord(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.observer.obs = Observation{Job: true, Bounds: algorithm.Bounds{Min: 1, Max: 100}}
@@ -274,7 +273,7 @@ func TestAScaledJobIsServedWithoutARecord(t *testing.T) {
 	})
 }
 
-func TestForgetLeavesNothingBehind(t *testing.T) {
+func TestForgetClearsState(t *testing.T) {
 	for name, before := range map[string]func(*rig){
 		"the record is there": func(*rig) {},
 		"the record is gone":  func(r *rig) { r.store.set(func() { r.store.data = map[Key]Loaded{} }) },
@@ -298,7 +297,7 @@ func TestForgetLeavesNothingBehind(t *testing.T) {
 	}
 }
 
-func TestGivenOutcomesAreUsedAtOnce(t *testing.T) {
+func TestProvidedOutcomesAreUsedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.source.set("a", 0, false)
@@ -317,7 +316,7 @@ func TestGivenOutcomesAreUsedAtOnce(t *testing.T) {
 	})
 }
 
-func TestADecisionWithoutSightReplacesTheOneBefore(t *testing.T) {
+func TestUnobservedDecisionReplacesPreviousOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(6)
 		r.source.set("a", 30, false)
@@ -331,9 +330,7 @@ func TestADecisionWithoutSightReplacesTheOneBefore(t *testing.T) {
 	})
 }
 
-// The store is emptied, and the replica that is asked first has not seen what the other
-// has: neither its window nor the other's knowledge is lost.
-func TestAReplicaThatKnowsLessWritesFirst(t *testing.T) {
+func TestLostStateIsMergedWhicheverPodWritesFirst(t *testing.T) {
 	for name, empty := range map[string]bool{"emptied": true, "failed over to an older record": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -372,7 +369,7 @@ func TestAReplicaThatKnowsLessWritesFirst(t *testing.T) {
 	}
 }
 
-func TestForgettingIsNoLoss(t *testing.T) {
+func TestForgetIsNotTreatedAsLostWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(90)
 		other := r.replica()
@@ -388,9 +385,7 @@ func TestForgettingIsNoLoss(t *testing.T) {
 	})
 }
 
-// What a process has not seen itself, it does not count: a cooldown that had 30 s to go
-// when everything was down still has them ten minutes later.
-func TestUnseenTimeIsNoQuietTime(t *testing.T) {
+func TestDowntimeIsExcludedFromCooldown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(1)
 		r.source.set("a", 5, false)

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// Who cannot forget says why, and has forgotten nothing.
-func TestForgetFails(t *testing.T) {
+func TestFailedForgetKeepsState(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(t *testing.T, r *rig, s *lateStore)
 		want   string
@@ -38,8 +37,7 @@ func TestForgetFails(t *testing.T) {
 	}
 }
 
-// Forgetting is tried as often as storing.
-func TestForgetIsTriedTenTimes(t *testing.T) {
+func TestForgetRetriesAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.Evaluate(t.Context(), given(20))
@@ -50,9 +48,7 @@ func TestForgetIsTriedTenTimes(t *testing.T) {
 	})
 }
 
-// The store was away while 90 were wanted, so that only this process knows of them. That is
-// forgotten with the record, and comes back with no union of the two.
-func TestForgetWhatNobodyElseKnows(t *testing.T) {
+func TestForgetDropsUnsavedState(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(90)
 		r.Evaluate(t.Context(), given(450))
@@ -67,9 +63,8 @@ func TestForgetWhatNobodyElseKnows(t *testing.T) {
 	})
 }
 
-// The clock of a record that the store has lost goes on from what this process knows: 5 s at
-// the last decision, and 3 s since.
-func TestForgettingKeepsTheClock(t *testing.T) {
+// The store has lost the record. Locally, its clock was 5 s at the last decision, 3 s ago.
+func TestForgetKeepsRecordClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.Evaluate(t.Context(), given(20))
@@ -86,8 +81,7 @@ func TestForgettingKeepsTheClock(t *testing.T) {
 	})
 }
 
-// What is forgotten is not shown any more, and what is held has no cooldown whose end could be told.
-func TestForgottenIsNotShown(t *testing.T) {
+func TestForgottenStateIsNotReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		r.source.fail("a")

@@ -91,16 +91,11 @@ func follow(r *rig, d Decision) {
 	}
 }
 
-// TestInterruptionsLowerNothing: whatever is killed, unreachable, emptied or wrong, no
-// answer is ever below that of a run without interruptions, whose windows have seen
-// everything; and nothing is put to sleep that the other keeps awake.
-//
-// What a replica learns alone, while the store is away, nobody else knows until a second or two
-// after that is back: so nobody asks in these, and it is not killed before. And a clock
-// that jumps ahead takes from a window what the replica that is asked next has not seen of
-// it (TestClockProperty): so that is the one that was asked last, and the clock does not jump
-// while anybody is alone.
-func TestInterruptionsLowerNothing(t *testing.T) {
+// Compares with an uninterrupted run. Two known limits are left out. Offline state is private
+// until it is written back, so there are no requests or restarts in that time. A forward clock
+// jump shortens a window by the time that a pod has not seen, so the same pod serves before
+// and after it, and no pod is offline.
+func TestInterruptionsNeverLowerDecisions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {
 			w := newInterruptedWorld(rapid.SampledFrom([]int32{6, 1, 0}).Draw(t, "replicas"))
@@ -136,10 +131,8 @@ func TestInterruptionsLowerNothing(t *testing.T) {
 	})
 }
 
-// TestFailoversLowerNothing is the same for a store that falls back to what it was a while
-// ago, again and again to the same record too, as long as who answers has seen what it was
-// since.
-func TestFailoversLowerNothing(t *testing.T) {
+// The store rolls back, repeatedly too. The responding pod has seen the lost writes.
+func TestFailoversNeverLowerDecisions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {
 			w := newInterruptedWorld(6)

@@ -6,10 +6,8 @@ import (
 	"time"
 )
 
-// A source is read as seldom as the scale-down window is long, and as the cooldown. It says 0 once,
-// where it said 50 for hours: both begin when 10 replicas were last asked for, as with an HPA's own
-// window, and not when that was read.
-func TestALongIntervalKeepsTheWindow(t *testing.T) {
+// As in the HPA, they start at the last high recommendation, not at the read behind it.
+func TestLongIntervalKeepsWindowAndCooldown(t *testing.T) {
 	for _, interval := range []time.Duration{5 * time.Second, time.Minute, 5 * time.Minute} {
 		t.Run(interval.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -11,9 +11,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/scaling/internal/registry"
 )
 
-// However many strangers ask, who is known is answered, and nobody is remembered beyond
-// the limit; after an hour of silence there is room again.
-func TestPoliciesAreLimited(t *testing.T) {
+func TestPolicyLimitKeepsServingKnownPolicies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		r.source.set("a", 37, false)
@@ -49,9 +47,7 @@ func TestPoliciesAreLimited(t *testing.T) {
 	})
 }
 
-// A namespace that has all its policies takes no room from another; when it asks no more,
-// it has room again.
-func TestPoliciesOfANamespaceAreLimited(t *testing.T) {
+func TestNamespaceLimitDoesNotAffectOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		r.source.set("a", 37, false)
@@ -82,8 +78,7 @@ func TestPoliciesOfANamespaceAreLimited(t *testing.T) {
 	})
 }
 
-// Names that nobody has seen, which anybody may think up, leave room for real ones.
-func TestUnseenNamesGetHalfOfTheRoom(t *testing.T) {
+func TestUnobservedObjectsGetHalfOfQuota(t *testing.T) {
 	r := newRig(6)
 	r.source.set("a", 30, false)
 	r.memory.policies = registry.New(4, 0)

@@ -11,9 +11,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// A loss is allowed for by whoever stores, though another request has noticed it: the count
-// that runs, which is another process's, stays for a window.
-func TestALossIsNoticedByAll(t *testing.T) {
+func TestLossIsHandledByRequestThatStores(t *testing.T) {
 	for name, meanwhile := range map[string]func(t *testing.T, r *rig){
 		"one asks": func(*testing.T, *rig) {},
 		"another asks at that moment": func(t *testing.T, r *rig) {
@@ -53,9 +51,8 @@ func TestALossIsNoticedByAll(t *testing.T) {
 	}
 }
 
-// A step that a policy has allowed is not allowed again, because Redis was away when it was
-// taken, or has lost it. One pod more or less per 10 minutes.
-func TestRatesSurviveInterruptions(t *testing.T) {
+// The limit is one pod per 10 minutes, in both directions.
+func TestRateLimitsSurviveOutageAndLoss(t *testing.T) {
 	req := request("a")
 	req.Policy.Cooldown = time.Hour
 	slowly := []algorithm.RatePolicy{{Type: algorithm.PodsPolicy, Value: 1, Period: 10 * time.Minute}}
@@ -105,9 +102,8 @@ func TestRatesSurviveInterruptions(t *testing.T) {
 	}
 }
 
-// A step that a replica took which remembered none before it counts beside those that
-// another remembers: of two pods per minute.
-func TestAStrangersStepCounts(t *testing.T) {
+// The limit is two pods per minute.
+func TestScaleEventsOfDifferentPodsAddUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(20)
 		req := request("a")
@@ -139,9 +135,8 @@ func TestAStrangersStepCounts(t *testing.T) {
 	})
 }
 
-// A step into an outage of Redis counts once when the record from before it is back: of four
-// pods per 10 minutes. A shadow takes it during the outage, for nobody has to carry it out.
-func TestAStepIntoAnOutageCountsOnce(t *testing.T) {
+// The limit is four pods per 10 minutes.
+func TestScaleEventAtOutageCountsOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		jobs   float64
 		before int     // how often it is asked after they have come and before the outage
@@ -186,9 +181,8 @@ func TestAStepIntoAnOutageCountsOnce(t *testing.T) {
 	}
 }
 
-// TestARiseAndAnOldDump: a workload has grown to 20 just more than a minute ago, so that a policy of 4 pods a minute
-// allows 16. A dump from before that, or from the middle of it, changes nothing.
-func TestARiseAndAnOldDump(t *testing.T) {
+// The workload reached 20 just over a minute ago, so 4 pods per minute allows 16.
+func TestOldSnapshotDoesNotChangeRateLimit(t *testing.T) {
 	for name, dumped := range map[string]float64{"no dump": -1, "of the middle": 100, "of before": 30} { // at so much work
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(6), request("a")

@@ -71,9 +71,7 @@ func TestForgetDropsTheLocalRecord(t *testing.T) {
 	}
 }
 
-// The store's clock is ten minutes ahead of this process's when it goes away. The queue is
-// read on all the same: work wakes what sleeps.
-func TestAStoreAheadOfUsGoesAway(t *testing.T) {
+func TestReadsContinueAfterOutageOfSkewedStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.store.skew = 10 * time.Minute
@@ -88,8 +86,7 @@ func TestAStoreAheadOfUsGoesAway(t *testing.T) {
 	})
 }
 
-// More readings on file than triggers are of another policy.
-func TestReadingsOfAnotherPolicyAreReadAnew(t *testing.T) {
+func TestValuesOfAnotherPolicyAreReadAgain(t *testing.T) {
 	q := subject{policy: request("a").Policy}
 	reading := Reading{Query: "jobs at a", Known: true}
 	for n, want := range map[int]bool{0: true, 1: false, 2: true} {
@@ -100,9 +97,7 @@ func TestReadingsOfAnotherPolicyAreReadAnew(t *testing.T) {
 	}
 }
 
-// Whoever is told a decision gets the one before it of the same policy, unless that is
-// forgotten.
-func TestADecisionAndTheOneBefore(t *testing.T) {
+func TestCallbackGetsPreviousDecision(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		var told []string
@@ -126,9 +121,7 @@ func TestADecisionAndTheOneBefore(t *testing.T) {
 	})
 }
 
-// A policy that was renamed or deleted is no longer current after ten minutes, though it is
-// remembered for an hour. Both lists are in the order of objects.
-func TestCurrentDecisions(t *testing.T) {
+func TestCurrentDecisionsOmitIdlePolicies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		names := func(decisions []Decision) (list []string) {
@@ -153,8 +146,7 @@ func TestCurrentDecisions(t *testing.T) {
 	})
 }
 
-// Policies that came and went leave no room behind that only they needed.
-func TestMemoryShrinks(t *testing.T) {
+func TestMemoryShrinksAfterEviction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const many = 20_000
 		m := newMemory(many, 0, time.Hour)

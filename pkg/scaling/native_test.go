@@ -31,8 +31,7 @@ func newNativeRig(p int32) *rig {
 	return r
 }
 
-// 100 jobs at 5 each are 20 pods, before, during and after a rollout that has up to 5 more.
-func TestARolloutAddsNoPods(t *testing.T) {
+func TestRolloutSurgeDoesNotScaleUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newNativeRig(20)
 		r.source.set("a", 100, false)
@@ -46,8 +45,7 @@ func TestARolloutAddsNoPods(t *testing.T) {
 	})
 }
 
-// A manifest with replicas: 1 is applied again and again to what its HPA has put to sleep.
-func TestAManifestThatWakes(t *testing.T) {
+func TestRepeatedManualScaleFromZeroIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newNativeRig(1)
 		asleep := func() (d Decision) {

@@ -7,9 +7,7 @@ import (
 	"time"
 )
 
-// TestRecordOutlivesItsPolicy: it is kept for the longest legal window or a longer cooldown, and then
-// for the hour of ForgetAfter.
-func TestRecordOutlivesItsPolicy(t *testing.T) {
+func TestRecordTTLCoversWindowAndCooldown(t *testing.T) {
 	for cooldown, want := range map[time.Duration]time.Duration{time.Minute: 2 * time.Hour, 24 * time.Hour: 25 * time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(1), request("a")
@@ -22,7 +20,7 @@ func TestRecordOutlivesItsPolicy(t *testing.T) {
 	}
 }
 
-func TestOthersLimit(t *testing.T) {
+func TestPeerLimitGrowsWithInterval(t *testing.T) {
 	for interval, want := range map[time.Duration]time.Duration{5 * time.Second: 45 * time.Second, 300 * time.Second: 345 * time.Second} {
 		if got := peerLimit(&Policy{Interval: interval}); got != want {
 			t.Errorf("interval %v: %v, want %v", interval, got, want)
@@ -30,7 +28,7 @@ func TestOthersLimit(t *testing.T) {
 	}
 }
 
-func TestPolicySharedUnderAnotherName(t *testing.T) {
+func TestSharedPolicyTakesReferrersName(t *testing.T) {
 	own := request("a").Policy
 	shared := own.SharedAs(&Policy{Metric: "other", Target: 7000})
 	if shared.Metric != "other" || shared.Target != 7000 || shared.Behavior != own.Behavior || own.Metric != "m" {
@@ -38,7 +36,7 @@ func TestPolicySharedUnderAnotherName(t *testing.T) {
 	}
 }
 
-func TestTraceOfACount(t *testing.T) {
+func TestCountTriggerTraceRoundsAndExpires(t *testing.T) {
 	const now = time.Hour
 	p := request("a").Policy
 	p.Triggers[0].Counts = true

@@ -34,12 +34,9 @@ func (s *flappingStore) Swap(ctx context.Context, key Key, before Version, next 
 	return s.Store.Swap(ctx, key, before, next, ttl)
 }
 
-// TestRatesHoldWhileRedisFlaps: three replicas are asked by turns, the way of each to Redis is
-// cut now and then, and the HPA does what each says. No count falls below what the policy of 4 pods
-// a minute allows to who has seen all moves, even if one of the three is cut off from the API server
-// instead. And the next 4 do not wait for longer than that minute and a poll once Redis has answered
-// three times in a row.
-func TestRatesHoldWhileRedisFlaps(t *testing.T) {
+// Three pods serve in turn and lose Redis or the API server at random. Scale-down never
+// exceeds 4 pods per minute, and resumes within a minute and a poll once Redis is stable.
+func TestRateLimitsHoldWhileRedisFlaps(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.SyncTest(t, func(t *rapid.T) {
 			falls, cutOff := rapid.Bool().Draw(t, "work falls"), rapid.Bool().Draw(t, "one does not see the cluster")

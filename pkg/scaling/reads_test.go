@@ -27,9 +27,7 @@ func (r *rig) paced(takes time.Duration) {
 	r.Evaluator = NewEvaluator(Options{Source: &pacedSource{r.source, takes}, Store: r.store, Observer: r.observer})
 }
 
-// Two ask at once: they share a read if it is the same question of the same object, and each
-// gets the answer to its own.
-func TestWhoSharesARead(t *testing.T) {
+func TestOnlyIdenticalRequestsShareRead(t *testing.T) {
 	for name, c := range map[string]struct {
 		change         func(second *Request)
 		reads, records int
@@ -64,8 +62,7 @@ func TestWhoSharesARead(t *testing.T) {
 	}
 }
 
-// A server that hung is waited for again once it has answered within the patience of 500 ms.
-func TestAServerThatIsQuickAgain(t *testing.T) {
+func TestRecoveredServerIsAwaitedAgain(t *testing.T) {
 	for name, c := range map[string]struct {
 		takes, waits time.Duration
 		want         int32 // there were 50 jobs when it was read last, and are 100 now
@@ -95,9 +92,7 @@ func TestAServerThatIsQuickAgain(t *testing.T) {
 	}
 }
 
-// A source that answers less than it was asked has no data for the rest; what it says beyond
-// is nobody's.
-func TestReadAllOfAnOddSource(t *testing.T) {
+func TestReadHandlesWrongNumberOfOutcomes(t *testing.T) {
 	queries := []Query{fakeQuery{"a", "jobs"}, fakeQuery{"a", "mails"}}
 	for answers, missing := range map[int]int{0: 2, 1: 1, 2: 0, 3: 0} {
 		got := ReadAll(t.Context(), sourceFunc(func([]Query) []Outcome { return make([]Outcome, answers) }), queries)

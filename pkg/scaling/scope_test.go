@@ -18,9 +18,7 @@ func (q scopedQuery) In(s Scope) Query {
 	return fakeQuery{fmt.Sprintf("%s %s %d/%d %v", s.Namespace, s.Target, s.Spec, s.Status, s.Tolerance.Up), q.what}
 }
 
-// TestScopedQueries: what is read depends on the workload that asks, as it is observed,
-// and on the tolerance that counts for it: the policy's, the HPA's, or none is known.
-func TestScopedQueries(t *testing.T) {
+func TestQueriesAreScopedToWorkload(t *testing.T) {
 	observed := Observation{Target: "apps/Deployment/worker", Bounds: algorithm.Bounds{Min: 1, Max: 100}, Spec: 3, Status: 2}
 	behindHPA := observed
 	behindHPA.HPA = HPA{Name: "worker", Target: 1000, Tolerance: algorithm.Tolerance{Down: 0.3, Up: 0.3}}
@@ -62,11 +60,8 @@ type countQuery struct {
 func (q countQuery) In(s Scope) Query { return fakeQuery{fmt.Sprintf("at %d", s.Spec), q.what} }
 func (q countQuery) Asks() string     { return q.what + ", target " + q.target }
 
-// TestCountsAreOfOneWorkload: a count on file was computed from some spec.replicas and with
-// some target. It serves no other: the 0 of a workload that slept, read a second ago, would
-// take one that somebody has woken since straight back down, and an edited target would not
-// act before the interval is over.
-func TestCountsAreOfOneWorkload(t *testing.T) {
+// Otherwise a 0 read just before activation would scale the workload straight back down.
+func TestCachedCountIsInvalidatedByScaleOrTarget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		for server, count := range map[string]float64{"at 0": 0, "at 10": 10, "at 12": 12} {

@@ -13,10 +13,8 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestSavingAllowsForALoss: a replica that has read no work saves what it knows, and may be killed
-// right after. Who finds that record cannot see that others' writes are gone, so the record itself
-// has to keep what runs for a window and a cooldown.
-func TestSavingAllowsForALoss(t *testing.T) {
+// The pod may stop right after it, and other pods cannot detect the loss from the record.
+func TestWriteBackAfterLossRestartsWindowAndCooldown(t *testing.T) {
 	type stored struct {
 		age    time.Duration
 		active bool
@@ -70,8 +68,7 @@ func TestSavingAllowsForALoss(t *testing.T) {
 	}
 }
 
-// TestWhatWasSavedIsLost: work for 20 is saved, and a failover loses just that.
-func TestWhatWasSavedIsLost(t *testing.T) {
+func TestLostWriteBackIsDetected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(20), request("a")
 		r.askAfter(t, 0, r.Evaluator, req, 0)
@@ -84,9 +81,7 @@ func TestWhatWasSavedIsLost(t *testing.T) {
 	})
 }
 
-// TestForgottenWhileItIsSaved: a reading was nonsense, and somebody says so at the moment at which it
-// has reached the store. Saving does not bring it back to this process's mind.
-func TestForgottenWhileItIsSaved(t *testing.T) {
+func TestForgetDuringWriteBackIsNotUndone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), request("a")
 		r.askAfter(t, 0, r.Evaluator, req, 5)
@@ -116,9 +111,8 @@ func (s gatedStore) Load(ctx context.Context, key Key) (*Loaded, error) {
 	return s.Store.Load(ctx, key)
 }
 
-// TestSavingRounds: there is one round a second, however often anybody asks, and though who has asked
-// is gone: gRPC cancels the context of every call that is answered.
-func TestSavingRounds(t *testing.T) {
+// It must outlive the request, whose context gRPC cancels after the response.
+func TestWriteBackRunsOncePerSecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, begun := newRig(1), time.Now()
 		var loads []time.Duration
@@ -148,9 +142,7 @@ func TestSavingRounds(t *testing.T) {
 	})
 }
 
-// TestSavingGoesOnBesideALostNode: only five failures in a row end a round, for the records on a
-// Cluster's other nodes can be saved.
-func TestSavingGoesOnBesideALostNode(t *testing.T) {
+func TestWriteBackContinuesPastFailedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const round = "xxxx.xxxx.xxxxx"
 		r, begun, tried := newRig(1), time.Now(), 0
@@ -173,8 +165,7 @@ func TestSavingGoesOnBesideALostNode(t *testing.T) {
 	})
 }
 
-// TestWorthSaving: not what would expire before the next round, nor what is forgotten.
-func TestWorthSaving(t *testing.T) {
+func TestWriteBackSkipsExpiringAndForgottenRecords(t *testing.T) {
 	for _, test := range []struct {
 		ttl, after time.Duration
 		worth      bool

@@ -18,9 +18,7 @@ func (r *rig) askAfter(t *testing.T, wait time.Duration, e *Evaluator, req Reque
 	return e.Evaluate(t.Context(), req)
 }
 
-// TestSaving: what a replica decided while the store was away is in the store a second after that is
-// back, though nobody asks; once, for as long as a record is kept, and without becoming a decision.
-func TestSaving(t *testing.T) {
+func TestWriteBackStoresOfflineStateOnce(t *testing.T) {
 	for _, readOnly := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(1), request("a")
@@ -56,8 +54,7 @@ func TestSaving(t *testing.T) {
 	}
 }
 
-// TestSavingEnds: nobody asks any more, and the store never comes back.
-func TestSavingEnds(t *testing.T) {
+func TestWriteBackStopsWhenRecordExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(1)
 		r.store.set(func() { r.store.err = errors.New("away") })
@@ -81,9 +78,7 @@ func TestSavingEnds(t *testing.T) {
 	})
 }
 
-// TestSavingLosesNothing: somebody asks while a record is on its way into the store. What comes of that
-// is saved, too.
-func TestSavingLosesNothing(t *testing.T) {
+func TestWriteBackKeepsConcurrentDecision(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), request("a")
 		r.source.set("a", 50, false)
@@ -104,9 +99,7 @@ func TestSavingLosesNothing(t *testing.T) {
 	})
 }
 
-// TestSavedReadingsStayNew: the record in the store is of nobody knows when, and says that there is no
-// work. It is as old as it is, and not newer than what was read a second before.
-func TestSavedReadingsStayNew(t *testing.T) {
+func TestWriteBackKeepsNewerValues(t *testing.T) {
 	for name, skew := range map[string]time.Duration{"older than a process that has just started believes": 0, "of a clock that went back": -10 * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(0), request("a")
@@ -129,8 +122,7 @@ func TestSavedReadingsStayNew(t *testing.T) {
 	}
 }
 
-// TestSavingGivesUp: of many records each round tries five, and one that is late is not the last.
-func TestSavingGivesUp(t *testing.T) {
+func TestWriteBackRoundEndsAfterFiveFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(1)
 		r.store.set(func() { r.store.err = errors.New("away") })
@@ -157,9 +149,7 @@ func TestSavingGivesUp(t *testing.T) {
 	})
 }
 
-// TestSavingWakesNothing: a replica is alone for half a minute and says active. The other one allows the
-// workload to sleep, and KEDA puts it to zero. What is saved then wakes nothing.
-func TestSavingWakesNothing(t *testing.T) {
+func TestWriteBackDoesNotReactivate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), request("a")
 		store := &flappingStore{Store: r.store}
@@ -182,9 +172,7 @@ func TestSavingWakesNothing(t *testing.T) {
 	})
 }
 
-// TestSavingWakesNothingThatRests: a replica without a way to the store wakes a workload for a job, which is
-// done soon. The other one knows of none, and has allowed the workload to sleep since.
-func TestSavingWakesNothingThatRests(t *testing.T) {
+func TestWriteBackOfFinishedJobDoesNotReactivate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(0), request("a")
 		policy := *req.Policy
@@ -213,9 +201,7 @@ func TestSavingWakesNothingThatRests(t *testing.T) {
 	})
 }
 
-// TestSavingOfWhoHasJustStarted: a replica has no way to the store when it is first asked, and says that what
-// runs is active. When the way is back it cannot tell how old the record is by which the workload sleeps.
-func TestSavingOfWhoHasJustStarted(t *testing.T) {
+func TestWriteBackOfNewPodDoesNotReactivate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), request("a")
 		r.Evaluate(t.Context(), req)
@@ -237,9 +223,7 @@ func TestSavingOfWhoHasJustStarted(t *testing.T) {
 	})
 }
 
-// TestSavingHidesNoLoss: one replica reads work for 20, which the store loses in a failover. The other is
-// asked during that, and saves what it knows. Who has read the work still sees that it is lost.
-func TestSavingHidesNoLoss(t *testing.T) {
+func TestWriteBackDoesNotHideLostWrites(t *testing.T) {
 	for name, survives := range map[string]bool{"one write is lost": true, "all is lost": false} {
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(20), request("a")
@@ -265,8 +249,7 @@ func TestSavingHidesNoLoss(t *testing.T) {
 	}
 }
 
-// TestSavingForgets: the store takes nothing for a day. Objects that nobody asks about any more are forgotten.
-func TestSavingForgets(t *testing.T) {
+func TestIdleKeysAreEvictedDuringLongOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(1)
 		r.store.set(func() { r.store.readOnly = true })
@@ -282,9 +265,7 @@ func TestSavingForgets(t *testing.T) {
 	})
 }
 
-// TestSavingOverAnOldDump: Redis crashes, and comes back with what it was minutes ago. One replica was asked
-// meanwhile, and saves. The other, asked first, takes neither old work for new nor an old rest.
-func TestSavingOverAnOldDump(t *testing.T) {
+func TestWriteBackOverOldSnapshotIgnoresOldActivity(t *testing.T) {
 	for _, asleep := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(20), request("a")
@@ -321,8 +302,7 @@ func TestSavingOverAnOldDump(t *testing.T) {
 	}
 }
 
-// TestOldDumpInOpenLoop: nobody sees what runs, and Redis comes back from a dump of ten minutes ago.
-func TestOldDumpInOpenLoop(t *testing.T) {
+func TestOldSnapshotDoesNotChangeOpenLoopDecision(t *testing.T) {
 	for _, test := range []struct{ before, now float64 }{{10, 100}, {100, 0}} {
 		synctest.Test(t, func(t *testing.T) {
 			r, req := newRig(0), request("a")

@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// TestSlowServersAreForgotten: a policy that is gone leaves its slow server behind, and
-// of servers that are one query each there would be ever more.
-func TestSlowServersAreForgotten(t *testing.T) {
+// Otherwise deleted policies would leak entries.
+func TestSlowServerEntriesExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := NewGroup[int](nil, time.Second)
 		r.markSlow(flightTo("gone"))
@@ -30,8 +29,7 @@ func flightTo(server string) *Flight[int] {
 	return &Flight[int]{servers: []string{server}, done: make(chan struct{})}
 }
 
-// What has landed is there, however slow its server is.
-func TestALandedReadIsNotWaitedFor(t *testing.T) {
+func TestFinishedReadOfSlowServerIsUsed(t *testing.T) {
 	r := NewGroup[int](nil, time.Second)
 	f := flightTo("a")
 	r.markSlow(f)

@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// TestToldOnce: of this process's last read, and of no other.
-func TestToldOnce(t *testing.T) {
+func TestFailedReadIsReportedOnce(t *testing.T) {
 	h := History{Unreported: 2}
 	for i, ask := range []struct {
 		at   time.Duration

@@ -8,8 +8,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
-// The clock rule, to the nanosecond.
-func TestBound(t *testing.T) {
+func TestRecordAgeIsBounded(t *testing.T) {
 	now := epoch
 	for name, c := range map[string]struct {
 		known         watermark
@@ -41,8 +40,7 @@ func TestBound(t *testing.T) {
 	}
 }
 
-// What bounds the age of a record is when it was last seen, and how old it was then.
-func TestSeeingARecordBoundsItsAge(t *testing.T) {
+func TestLastLoadBoundsAge(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		r := evaluatedAt(time.Second)
 		load(e, found(r, 0), time.Now())
@@ -60,8 +58,7 @@ func TestSeeingARecordBoundsItsAge(t *testing.T) {
 	})
 }
 
-// An answer that is late says nothing of what is newer.
-func TestALateAnswerBoundsNothing(t *testing.T) {
+func TestLateReplyDoesNotBoundAge(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		old := evaluatedAt(time.Second)
 		asked := time.Now()
@@ -78,9 +75,7 @@ func TestALateAnswerBoundsNothing(t *testing.T) {
 	})
 }
 
-// What this process alone remembers is added to what the store has, until it is stored: a
-// swap may fail.
-func TestWhatIsNotStoredIsAddedAgain(t *testing.T) {
+func TestDirtyStateIsMergedUntilStored(t *testing.T) {
 	for name, degraded := range map[string]bool{"after an outage": true, "after a failover": false} {
 		t.Run(name, func(t *testing.T) {
 			withEntry(t, func(e *Entry) {
@@ -102,9 +97,7 @@ func TestWhatIsNotStoredIsAddedAgain(t *testing.T) {
 	}
 }
 
-// A record that another read has just stored is as old as both clocks can vouch for. Where
-// there is no store, or its clock went back, it is this process's alone.
-func TestRecent(t *testing.T) {
+func TestLatestBoundsAgeByBothClocks(t *testing.T) {
 	for name, c := range map[string]struct {
 		shows    time.Duration // how much later the store's clock is than the record
 		degraded bool
@@ -129,7 +122,7 @@ func TestRecent(t *testing.T) {
 	}
 }
 
-func TestPass(t *testing.T) {
+func TestAdvanceAgesView(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st := View{Elapsed: time.Second, Now: epoch, At: time.Now()}
 		time.Sleep(2 * time.Second)

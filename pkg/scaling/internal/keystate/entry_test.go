@@ -49,7 +49,7 @@ func offline(e *Entry) View {
 	return v
 }
 
-// TestTransitions walks through the table of the package comment, one event per second.
+// Follows the table in the package comment, at one event per second.
 func TestTransitions(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		var v View

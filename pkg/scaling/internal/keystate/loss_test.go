@@ -9,9 +9,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
-// What the store has lost while this process was alone is lost too, once: others may have
-// known more. Losing what this process has never stored is none.
-func TestALossWhileAlone(t *testing.T) {
+func TestLossWhileOfflineIsDetectedOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		stored time.Duration // 0 if this process has never stored or seen a record
 		shows  *decision.Record
@@ -45,9 +43,7 @@ func TestALossWhileAlone(t *testing.T) {
 	}
 }
 
-// What another process has stored after a loss can be lost too, its very first record
-// included.
-func TestASecondLoss(t *testing.T) {
+func TestSecondLossIsDetected(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		e.Stepped(new(evaluatedAt(time.Minute)), &View{At: time.Now()}, time.Now())
 		for i, shows := range []*decision.Record{nil, new(evaluatedAt(0)), nil} {
@@ -62,8 +58,7 @@ func TestASecondLoss(t *testing.T) {
 	})
 }
 
-// A state is filled anew: nothing is left of what it was.
-func TestStatesAreFilledAnew(t *testing.T) {
+func TestReusedViewIsOverwritten(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		now := time.Now()
 		if st, want := local(e), (View{Now: now, At: now}); !reflect.DeepEqual(st, want) {
@@ -75,8 +70,7 @@ func TestStatesAreFilledAnew(t *testing.T) {
 	})
 }
 
-// What has been seen in the store since it was asked is not lost: the answer is late.
-func TestAnAnswerOlderThanTheLastLook(t *testing.T) {
+func TestReplyOlderThanLastLoadIsNotLoss(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		r := evaluatedAt(time.Second)
 		e.Stepped(&r, &View{At: time.Now()}, time.Now())
@@ -90,9 +84,8 @@ func TestAnAnswerOlderThanTheLastLook(t *testing.T) {
 	})
 }
 
-// A key that is gone from the store is what this process remembers of it: a loss, unless
-// the answer is older than the memory or the memory never was in the store.
-func TestAKeyThatIsGone(t *testing.T) {
+// It is a loss, unless the reply is late or the local record was never stored.
+func TestMissingKeyUsesLocalRecord(t *testing.T) {
 	for name, c := range map[string]struct {
 		degraded, late bool
 		lost, unsaved  bool
@@ -119,9 +112,9 @@ func TestAKeyThatIsGone(t *testing.T) {
 	}
 }
 
-// TestRisesOfUnknownAge: in a record of nobody knows when, a rise looks like one of now, and a rate policy would go
-// back to what ran before it. A fall that looks so makes it wait.
-func TestRisesOfUnknownAge(t *testing.T) {
+// An old scale-up would look recent, and rate limits would start from the count before it. An
+// old scale-down only causes a delay.
+func TestScaleUpEventsOfUnknownAgeAreDropped(t *testing.T) {
 	for name, c := range map[string]struct {
 		age     time.Duration
 		highest int32
@@ -140,8 +133,8 @@ func TestRisesOfUnknownAge(t *testing.T) {
 	}
 }
 
-// TestLacks: after the evaluation of minute 2 one of minute 5 was saved, and then there was one of minute 6.
-func TestLacks(t *testing.T) {
+// Minute 5 was written back over minute 2, and then minute 6 was evaluated.
+func TestLacksDetectsSkippedEvaluations(t *testing.T) {
 	r := decision.Record{EvaluatedAt: 6 * time.Minute, Skipped: decision.Skipped{After: 2 * time.Minute, Before: 5 * time.Minute}}
 	for minute, want := range []bool{0: false, 1: false, 2: false, 3: true, 4: true, 5: false, 6: false, 7: true} {
 		if got := lacks(&r, time.Duration(minute)*time.Minute); got != want {

@@ -7,9 +7,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
-// While the store is away, counts only rise, and others may decide alone: that is so until
-// this process has stored a record again.
-func TestAStoreThatWasAway(t *testing.T) {
+func TestOutageLeavesStateUnverifiedUntilStored(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		r := evaluatedAt(time.Second)
 		e.Stepped(&r, &View{At: time.Now()}, time.Now())
@@ -29,9 +27,7 @@ func TestAStoreThatWasAway(t *testing.T) {
 	})
 }
 
-// Whether others may have decided is known of the state that was loaded, not of what this
-// process remembers.
-func TestRecentIsAsSureAsWhatWasLoaded(t *testing.T) {
+func TestLatestTakesUnverifiedFromLoadedView(t *testing.T) {
 	for _, unsure := range []Recovery{0, Unverified} {
 		withEntry(t, func(e *Entry) {
 			e.Stepped(new(evaluatedAt(time.Second)), &View{At: time.Now()}, time.Now())
@@ -42,9 +38,7 @@ func TestRecentIsAsSureAsWhatWasLoaded(t *testing.T) {
 	}
 }
 
-// What this process remembers alone and what the store has become one record on the later
-// of the two clocks: no clock goes back.
-func TestTheLaterClockCounts(t *testing.T) {
+func TestMergeUsesLaterClock(t *testing.T) {
 	for name, c := range map[string]struct{ mine, theirs, want time.Duration }{
 		"mine":   {20 * time.Second, 10 * time.Second, 20 * time.Second},
 		"theirs": {10 * time.Second, 20 * time.Second, 20 * time.Second},
@@ -62,8 +56,7 @@ func TestTheLaterClockCounts(t *testing.T) {
 	}
 }
 
-// TestUniteWithAnotherAge: a record of nobody knows when keeps awake what runs, and wakes nothing.
-func TestUniteWithAnotherAge(t *testing.T) {
+func TestMergeOfUnknownAgeKeepsActivityUnchanged(t *testing.T) {
 	for _, test := range []struct {
 		running    int32
 		was, wants bool

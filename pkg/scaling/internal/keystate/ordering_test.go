@@ -7,9 +7,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
-// Answers of a store may arrive in another order than they were given. An old one is no
-// loss; one that was asked for after a newer one was seen is.
-func TestOldAnswersAreNoLoss(t *testing.T) {
+func TestReorderedRepliesAreNotLoss(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		answer := func(evaluated time.Duration) *Reply {
 			return &Reply{Now: time.Now(), Record: &decision.Record{Time: time.Now(), Seeded: true, Clock: evaluated, EvaluatedAt: evaluated}}
@@ -30,9 +28,7 @@ func TestOldAnswersAreNoLoss(t *testing.T) {
 	})
 }
 
-// A swap of this process says how old the new record is. An answer with the record before
-// it, asked for earlier, must not be taken for as young.
-func TestALateAnswerKeepsItsAge(t *testing.T) {
+func TestLateReplyKeepsAgeAfterSwap(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		old := decision.Record{Time: time.Now(), Seeded: true, Clock: time.Second, EvaluatedAt: time.Second}
 		st := load(e, &Reply{Now: time.Now(), Record: &old}, time.Now())
@@ -49,9 +45,7 @@ func TestALateAnswerKeepsItsAge(t *testing.T) {
 	})
 }
 
-// A record that was only saved is of the same evaluation as the one before it. An answer with that one,
-// asked for earlier, is as old as it is all the same.
-func TestALateAnswerKeepsItsAgeWhenSaved(t *testing.T) {
+func TestLateReplyKeepsAgeAfterWriteBack(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		old := decision.Record{Time: time.Now(), Seeded: true, Clock: time.Second, EvaluatedAt: time.Second}
 		time.Sleep(2 * time.Second)
@@ -65,9 +59,7 @@ func TestALateAnswerKeepsItsAgeWhenSaved(t *testing.T) {
 	})
 }
 
-// A question that found the store slow has ended after one that was decided on alone. The record of
-// that one is still to be saved.
-func TestStoredKeepsWhatIsUnsaved(t *testing.T) {
+func TestSlowSwapKeepsNewerDirtyState(t *testing.T) {
 	withEntry(t, func(e *Entry) {
 		at := func(clock time.Duration) *decision.Record {
 			return &decision.Record{Time: time.Now(), Seeded: true, Clock: clock, EvaluatedAt: clock}
@@ -82,8 +74,8 @@ func TestStoredKeepsWhatIsUnsaved(t *testing.T) {
 	})
 }
 
-// Who has known more than the store for long may not be the only one.
-func TestAloneForLong(t *testing.T) {
+// Other pods may have unsaved state too.
+func TestLongDirtyStateCountsAsLostWrites(t *testing.T) {
 	for _, alone := range []time.Duration{0, 10*time.Second - 1, 10 * time.Second, time.Minute} {
 		withEntry(t, func(e *Entry) {
 			record := decision.Record{Time: time.Now(), Seeded: true, Clock: time.Second, EvaluatedAt: time.Second}
@@ -105,9 +97,7 @@ func TestAloneForLong(t *testing.T) {
 	}
 }
 
-// Nobody knows how old a record of minutes ago is that this process has never seen, however often
-// it looks, until a step has allowed for that or another process has made a new one.
-func TestUnknownAgeIsOfTheRecord(t *testing.T) {
+func TestAgeStaysUnknownUntilNextStep(t *testing.T) {
 	for name, then := range map[string]func(e *Entry, st *View) *Reply{
 		"another has made a new one": func(*Entry, *View) *Reply {
 			return &Reply{Record: new(evaluatedAt(time.Hour + time.Second)), Now: epoch.Add(time.Hour + time.Second)}

@@ -7,7 +7,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
-func TestLargePoliciesTakeMoreRoom(t *testing.T) {
+func TestLargePoliciesUseMoreQuota(t *testing.T) {
 	m := New(10, 6)
 	ask := func(namespace, record string, places int, let bool) {
 		t.Helper()
@@ -40,8 +40,7 @@ func TestLargePoliciesTakeMoreRoom(t *testing.T) {
 	}
 }
 
-// Of those who came at the same moment, and were all let in, the first are remembered. They stay.
-func TestNoMoreAtTheSameMoment(t *testing.T) {
+func TestConcurrentAdmissionsRespectLimit(t *testing.T) {
 	for name, m := range map[string]*Registry{"of all": New(1, 0), "of a namespace": New(9, 1)} {
 		for _, record := range []string{"jobs", "mails"} {
 			if err := m.Admit(Name{Record: record}, 1); err != nil {
@@ -59,8 +58,7 @@ func TestNoMoreAtTheSameMoment(t *testing.T) {
 	}
 }
 
-// A made-up name cannot be remembered with little and then grow into the room of real ones.
-func TestStrangersDoNotGrow(t *testing.T) {
+func TestUnobservedPolicyCannotOutgrowQuota(t *testing.T) {
 	m := New(10, 0)
 	for _, c := range []struct {
 		places int
@@ -73,8 +71,7 @@ func TestStrangersDoNotGrow(t *testing.T) {
 	}
 }
 
-// What was never decided on takes no room from its namespace's others when it is forgotten.
-func TestDropsOnlyWhatIsThere(t *testing.T) {
+func TestDroppingUnknownPolicyKeepsQuota(t *testing.T) {
 	m := New(10, 2)
 	name := func(metric string) Name {
 		return Name{decision.Ref{decision.KindScaledObject, "shop", "worker"}, metric}
@@ -88,8 +85,7 @@ func TestDropsOnlyWhatIsThere(t *testing.T) {
 	}
 }
 
-// Half of the room is less than half where it cannot be halved: of three, strangers get one.
-func TestStrangersGetHalfOfTheRoom(t *testing.T) {
+func TestUnobservedQuotaRoundsDown(t *testing.T) {
 	m := New(3, 0)
 	for i, record := range []string{"jobs", "mails"} {
 		if got := m.Put(&decision.Decision{Key: decision.Key{Record: record}, Err: decision.ErrUnobserved}, 1, &decision.Decision{}, time.Time{}); got != (i == 0) {
@@ -101,8 +97,7 @@ func TestStrangersGetHalfOfTheRoom(t *testing.T) {
 	}
 }
 
-// A namespace may have one policy, and then no other.
-func TestOnePolicyPerNamespace(t *testing.T) {
+func TestNamespaceLimitOfOneIsEnforced(t *testing.T) {
 	m := New(10, 1)
 	name := func(namespace, record string) Name { return Name{decision.Ref{Namespace: namespace}, record} }
 	m.Put(&decision.Decision{Key: decision.Key{Ref: decision.Ref{Namespace: "shop"}, Record: "jobs"}}, 1, &decision.Decision{}, time.Time{})

@@ -15,9 +15,7 @@ func frozen(o *fakeObserver) *fakeObserver {
 	return &fakeObserver{obs: o.obs}
 }
 
-// A replica that is cut off from the API server decides as the other does, and notes no
-// moves that nobody made: 1, 20, and after the window of a minute 10.
-func TestAReplicaThatIsCutOffFollows(t *testing.T) {
+func TestOutdatedPodFollowsNewerObservation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, _ := settled(t)
 		cut := NewEvaluator(Options{Source: r.source, Store: r.store, Observer: frozen(r.observer)})
@@ -78,9 +76,7 @@ func slowly(shadow bool) Request {
 	return req
 }
 
-// A policy is a shadow, which stands at 1 while 20 run, and then decides in earnest. What
-// it simulated is nobody's count, and no move that it made.
-func TestAShadowHasSeenNothing(t *testing.T) {
+func TestShadowCountIsNotAnObservation(t *testing.T) {
 	for name, test := range map[string]struct {
 		behind bool
 		want   int32
@@ -111,9 +107,8 @@ func TestAShadowHasSeenNothing(t *testing.T) {
 	}
 }
 
-// Redis has kept a record, the cluster comes from a backup, and the process is new: 20 run
-// and are wanted, 2 did when the record was made.
-func TestASightOfUnknownAgeIsNone(t *testing.T) {
+// The cluster was restored from a backup and the pod is new, but Redis kept its record.
+func TestObservationOfUnknownAgeIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(2)
 		r.observer.obs.Revision = 5_000_000
@@ -129,8 +124,7 @@ func TestASightOfUnknownAgeIsNone(t *testing.T) {
 	})
 }
 
-// Both are asked every 15 s, a reading is taken every 5 minutes.
-func TestASightLastsForAnInterval(t *testing.T) {
+func TestObservationLastsForLongInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), slowly(false)
 		req.Policy.Interval = 5 * time.Minute
@@ -150,8 +144,7 @@ func TestASightLastsForAnInterval(t *testing.T) {
 	})
 }
 
-// The object was made again with a larger maximum, and scaled to 20.
-func TestWhatElseChangedSince(t *testing.T) {
+func TestOutdatedPodFollowsRecreatedObject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, _ := settled(t)
 		r.observer.obs.UID, r.observer.obs.Bounds.Max = "old", 10
@@ -182,8 +175,7 @@ func TestWhatElseChangedSince(t *testing.T) {
 	})
 }
 
-// A reading that is a count is of the replicas that the other has seen, and serves both.
-func TestACountIsReadForTheLaterSight(t *testing.T) {
+func TestCountIsReadForNewerObservation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, ask := newRig(10), request("a")
 		behind := r.besides()
@@ -211,9 +203,7 @@ func TestACountIsReadForTheLaterSight(t *testing.T) {
 	})
 }
 
-// All replicas are cut off while a workload sleeps: KEDA wakes it, the HPA goes to 20, and
-// nobody who decides has seen it. What it was woken to is held for the window of a minute.
-func TestAWakeUpThatNobodySees(t *testing.T) {
+func TestUnobservedActivationIsHeldForWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.source.set("a", 0, false)
@@ -232,9 +222,7 @@ func TestAWakeUpThatNobodySees(t *testing.T) {
 	})
 }
 
-// Another's sight of 8 replicas ends while one that is cut off, and has seen 4, reads. What
-// it was asked with that sight it answers with it, and notes no move that nobody made.
-func TestASightThatEndsWhileItIsRead(t *testing.T) {
+func TestObservationExpiringDuringReadStillApplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const takes = 200 * time.Millisecond
 		r := newRig(4)
@@ -258,9 +246,7 @@ func TestASightThatEndsWhileItIsRead(t *testing.T) {
 	})
 }
 
-// One replica is cut off from the API server and happens to read for both. The other, which
-// finds its reading on file, goes on telling what runs.
-func TestWhoIsCutOffReadsForBoth(t *testing.T) {
+func TestObservationIsRenewedWhileOutdatedPodReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		blind := &fakeObserver{obs: r.observer.obs}

@@ -7,9 +7,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestIdlePodsGlide: where there has been no work for hours and many pods run all the same, what
-// lets them go begins now. They go by the policy, one per minute, and the last one by KEDA.
-func TestIdlePodsGlide(t *testing.T) {
+func TestLongIdleWorkloadScalesDownAtPolicyRate(t *testing.T) {
 	runs := func(in *Input, count int32) {
 		in.Observation.Spec, in.Observation.Status = count, count
 		in.Observation.Revision++

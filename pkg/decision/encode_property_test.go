@@ -38,12 +38,8 @@ func landsOn(t *rapid.T, kind algorithm.TargetType, value, target algorithm.Mill
 	return c.Replicas
 }
 
-// TestTheHPALandsOnWhatWasDecided: whatever a stabilised policy reads, remembers and is
-// observed with, the value that it sends makes the HPA's own arithmetic give the decided
-// count; or the decision says that no value can, and the HPA stays on what is there. A
-// reading that failed is no exception, and neither is a target that the HPA divides by
-// although the policy has another by now.
-func TestTheHPALandsOnWhatWasDecided(t *testing.T) {
+// Where no value gives that count, the decision says so and the HPA does not scale.
+func TestHPAChoosesDecidedCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		policy := quietUnion()
 		obs := Observation{
@@ -74,10 +70,7 @@ func TestTheHPALandsOnWhatWasDecided(t *testing.T) {
 	})
 }
 
-// TestAValueTargetIsHeld: with metricType Value the HPA multiplies the pods that are
-// ready, which nobody can aim with. What is sent keeps the count that is there, whatever
-// its tolerance.
-func TestAValueTargetIsHeld(t *testing.T) {
+func TestHoldKeepsCountForValueType(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		bad := *quietUnion()
 		bad.Invalid = ErrBadPolicy

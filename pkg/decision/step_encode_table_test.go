@@ -7,8 +7,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// What the HPA is told where the windows are its own.
-func TestStepPassesOn(t *testing.T) {
+func TestStepPassesValueThrough(t *testing.T) {
 	testSteps(t, []stepRow{
 		{"as it is", passed, "Mode pass-through, Stabilized none, Limited none, CooldownUntil never", ""},
 		{
@@ -94,8 +93,7 @@ func TestStepPassesOn(t *testing.T) {
 	})
 }
 
-// The unit in which a reading is sent.
-func TestStepEncodes(t *testing.T) {
+func TestStepConvertsValueToHPATarget(t *testing.T) {
 	counts := func(in *Input) { in.Policy.Triggers[0].Counts = true }
 	targets := func(policy, hpa algorithm.Milli) change {
 		return func(in *Input) { in.Policy.Target, in.Observation.HPA.Target = policy, hpa }
@@ -198,8 +196,7 @@ func TestStepEncodes(t *testing.T) {
 	})
 }
 
-// A shadow decides by itself, and sends what passing through would.
-func TestStepInShadow(t *testing.T) {
+func TestShadowDecidesButSendsPassThrough(t *testing.T) {
 	served := func(n int32) change {
 		return func(in *Input) { in.Record.Served, in.Record.Lowest, in.Record.Highest = n, n, n }
 	}
@@ -264,9 +261,8 @@ func TestStepInShadow(t *testing.T) {
 	})
 }
 
-// KEDA computes with what it gets where the ScaledObject has a formula, so that it gets what
-// was read, or the error, and never what would keep a count.
-func TestStepUnderAFormula(t *testing.T) {
+// KEDA would feed an encoded replica count into the formula.
+func TestFormulaGetsValueOrError(t *testing.T) {
 	formula := func(in *Input) { in.Observation.Formula = true }
 	failed := func(in *Input) { in.Record.Readings[0].Error = "refused" }
 	counts := func(in *Input) { in.Policy.Triggers[0].Counts = true }

@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// What sleeps is woken by work, also where a source takes longer to count it than anybody is
-// patient, and KEDA polls so seldom that each reading is too old for the next poll.
-func TestASlowSourceWakes(t *testing.T) {
+// The read outlasts Options.Patience, and each value expires before the next poll.
+func TestSlowSourceActivatesWithRarePolls(t *testing.T) {
 	for name, c := range map[string]struct {
 		takes, polls time.Duration
 		want         bool
@@ -40,8 +39,7 @@ func TestASlowSourceWakes(t *testing.T) {
 	}
 }
 
-// Only who would get an error waits on: 45 s is the oldest that a reading may be.
-func TestWhoHasNothingElse(t *testing.T) {
+func TestRequestWaitsForReadOnlyToAvoidError(t *testing.T) {
 	for _, c := range []struct {
 		replicas  int32
 		readSince time.Duration
@@ -60,8 +58,7 @@ func TestWhoHasNothingElse(t *testing.T) {
 	}
 }
 
-// What sleeps is not woken by work that nobody has seen since: it is gone when somebody looks.
-func TestNothingIsWokenByWhatWas(t *testing.T) {
+func TestPastActivityDoesNotActivate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.source.set("a", 10, false)
@@ -74,9 +71,7 @@ func TestNothingIsWokenByWhatWas(t *testing.T) {
 	})
 }
 
-// Nor by a cooldown that somebody makes longer: a change to the chart of fifty of them would wake
-// all that had worked within the new one.
-func TestNothingIsWokenByALongerCooldown(t *testing.T) {
+func TestLongerCooldownDoesNotActivate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(3), request("a")
 		r.source.set("a", 15, false)
@@ -103,8 +98,7 @@ func TestNothingIsWokenByALongerCooldown(t *testing.T) {
 	})
 }
 
-// Where nothing is on file there is as little to go on as where it is too old.
-func TestASlowSourceWakesAtOnce(t *testing.T) {
+func TestSlowSourceActivatesWithoutCachedValue(t *testing.T) {
 	for name, c := range map[string]struct {
 		before time.Duration // another replica answered so long ago; 0: nobody ever
 		slow   bool
@@ -134,9 +128,8 @@ func TestASlowSourceWakesAtOnce(t *testing.T) {
 	}
 }
 
-// KEDA asks again at once after an error, and its round robin takes that to another replica: there
-// the first one's read is found.
-func TestASlowSourceWakesByAnotherReplica(t *testing.T) {
+// KEDA retries at once after an error, and round robin sends the retry to another pod.
+func TestSlowSourceActivatesThroughAnotherPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.source.set("a", 50, false)
@@ -155,9 +148,8 @@ func TestASlowSourceWakesByAnotherReplica(t *testing.T) {
 	})
 }
 
-// Who has a count to hold does not look for another replica's reading: while a source hangs, the
-// store would be asked twice as often.
-func TestWhoHoldsAsksTheStoreOnce(t *testing.T) {
+// A second load would double the store's traffic while a source hangs.
+func TestHoldLoadsRecordOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(8)
 		r.source.set("a", 50, false)

@@ -23,9 +23,7 @@ func settled(t *testing.T) (r *rig, other *Evaluator) {
 	return r, other
 }
 
-// Somebody has scaled to 20 of whose decision no record is left. Where a process cannot
-// rule out that it was a replica, the count is held as if the decision were remembered.
-func TestARiseThatNoRecordShows(t *testing.T) {
+func TestUnexplainedScaleUpIsHeldIfUnverified(t *testing.T) {
 	for name, test := range map[string]struct {
 		rise func(t *testing.T, r *rig, other *Evaluator) *Evaluator // returns the process that is asked next
 		want int32
@@ -116,10 +114,7 @@ func (r *rig) key(t *testing.T) Key {
 	return Key{}
 }
 
-// A store that falls back to a record of more than a minute ago has lost something, and
-// nobody knows how much time has passed. Both count: what runs is just active, as after any
-// loss, and sleeps a cooldown later at the earliest.
-func TestLostAndOfUnknownAge(t *testing.T) {
+func TestLossOfUnknownAgeRestartsCooldown(t *testing.T) {
 	const cooldown = 10 * time.Minute
 	for _, age := range []time.Duration{30 * time.Second, 70 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
@@ -152,9 +147,7 @@ func TestLostAndOfUnknownAge(t *testing.T) {
 	}
 }
 
-// What is forgotten stays so: the count to which a nonsense reading has led, and which the
-// HPA writes only now, is no decision that was lost.
-func TestForgottenInARise(t *testing.T) {
+func TestScaleUpAfterForgetIsNotHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(10)
 		r.source.set("a", 500, false)
@@ -187,9 +180,7 @@ func (h hangsUp) Swap(ctx context.Context, key Key, version Version, next Record
 	return swapped, err
 }
 
-// A caller that hangs up, before its answer or while it is stored, says nothing about the
-// store: what somebody else has scaled to since is not taken for a decision that was lost.
-func TestACallerThatHangsUp(t *testing.T) {
+func TestCanceledRequestIsNotStoreOutage(t *testing.T) {
 	for name, hangUp := range map[string]func(r *rig, cancel func()){
 		"at once":            func(_ *rig, cancel func()) { cancel() },
 		"while it is stored": func(r *rig, cancel func()) { r.store.before = cancel },
@@ -217,9 +208,8 @@ func TestACallerThatHangsUp(t *testing.T) {
 	}
 }
 
-// The server's own deadline ends while an answer is stored. KEDA sets none and gets the answer:
-// so what was decided is remembered, and others may have decided too.
-func TestAnAnswerAfterTheDeadline(t *testing.T) {
+// The deadline is the server's own, so KEDA still gets the response.
+func TestDeadlineDuringSwapKeepsDecision(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, _ := settled(t)
 		r.Evaluator = NewEvaluator(Options{Source: r.source, Store: hangsUp{r.store}, Observer: r.observer})
@@ -236,9 +226,7 @@ func TestAnAnswerAfterTheDeadline(t *testing.T) {
 	})
 }
 
-// The deadline ends while a sleeper's record is looked up again, after a wait for its source: it
-// is not the store that is away.
-func TestADeadlineIsNoLoss(t *testing.T) {
+func TestDeadlineDuringReloadIsNotStoreOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(0)
 		r.source.set("a", 0, true)

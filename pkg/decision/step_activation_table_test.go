@@ -7,8 +7,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// When a workload may sleep, and what it is told to do until it does.
-func TestStepSleeps(t *testing.T) {
+func TestStepScalesToZero(t *testing.T) {
 	quiet := func(seconds float64) change {
 		return both(onFile(0), ago(lastActive, seconds))
 	}
@@ -257,8 +256,7 @@ func TestStepSleeps(t *testing.T) {
 	})
 }
 
-// Without the store, counts only rise.
-func TestStepWithoutTheStore(t *testing.T) {
+func TestStepPausesScaleDownWithoutStore(t *testing.T) {
 	testSteps(t, []stepRow{
 		{
 			"less is asked for", both(away, onFile(5), ago(seenSince, 1), withoutHistory),

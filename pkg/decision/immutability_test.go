@@ -17,9 +17,8 @@ func copied(r Record) Record {
 	return r
 }
 
-// Stores and concurrent callers share records, so neither Step nor Union may write to
-// one, nor to what a later record has taken over from it.
-func TestRecordsAreValues(t *testing.T) {
+// Stores and concurrent requests share records.
+func TestStepAndUnionDoNotMutateRecords(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	in := watched(t, 20, signals()[1])
 	var shared, before []Record

@@ -19,9 +19,7 @@ type asked struct {
 	work, want int32
 }
 
-// Counts that went down and up again around an outage: who was away for a part of it allows for
-// all of it. Of so many pods a minute, and 5 s from one request to the next.
-func TestALimitAllowsForWhatOthersDid(t *testing.T) {
+func TestRateLimitCountsScalingMissedInOutage(t *testing.T) {
 	for name, c := range map[string]struct {
 		pods     int32
 		requests []asked
@@ -60,9 +58,7 @@ func TestALimitAllowsForWhatOthersDid(t *testing.T) {
 	}
 }
 
-// The workload rose by the decision of another replica while Redis was away. That one may have
-// seen work until now.
-func TestARiseDuringAnOutageIsHeld(t *testing.T) {
+func TestScaleUpDuringOutageIsHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, other := settled(t)
 		req := request("a")
@@ -81,9 +77,7 @@ func TestARiseDuringAnOutageIsHeld(t *testing.T) {
 	})
 }
 
-// A native HPA puts its workload to sleep while Redis is away, and loses its condition. Whoever
-// is asked then, and afterwards, takes the zero for its own.
-func TestAZeroDuringAnOutage(t *testing.T) {
+func TestZeroDuringOutageIsAttributedToHPA(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), request("a")
 		req.Policy.Cooldown, req.Policy.Behavior.ScaleDown.Window = 0, 0
@@ -109,9 +103,7 @@ func TestAZeroDuringAnOutage(t *testing.T) {
 	})
 }
 
-// A store that answers and takes nothing is no store: this replica goes on alone, reads
-// as often as ever, raises, and lowers nothing.
-func TestAReadOnlyStoreFreezesNothing(t *testing.T) {
+func TestReadOnlyStoreIsTreatedAsOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(6)
 		r.source.set("a", 30, false)
@@ -139,9 +131,9 @@ type podsQuery struct{ fakeQuery }
 
 func (q podsQuery) In(Scope) Query { return q }
 
-// Prometheus hangs, so that nobody waits for what is read, and falls back to 2 at once. What pods use
-// was read for the count that ran before, and has not failed: it keeps what runs.
-func TestAFallbackIsOfWhatFailed(t *testing.T) {
+// Prometheus hangs and falls back to 2. The resource trigger's value is outdated, but has not
+// failed, so the count is held.
+func TestFallbackAppliesOnlyToFailedTrigger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(20), request("s")
 		req.Policy.Behavior.ScaleDown.Window, req.Policy.Interval = 0, 15*time.Second
@@ -169,10 +161,8 @@ func TestAFallbackIsOfWhatFailed(t *testing.T) {
 	})
 }
 
-// TestWorkThatOnlyTheOtherSaw: of two replicas, one is asked during the bursts of work and one between
-// them. While the store takes nothing, each knows its own readings only. Who is asked first when it
-// does again has seen no work for minutes, and lowers nothing within a window.
-func TestWorkThatOnlyTheOtherSaw(t *testing.T) {
+// One pod serves the bursts and the other the pauses, while the store rejects writes.
+func TestActivitySeenByOnePodInOutageHoldsWindow(t *testing.T) {
 	for _, readOnly := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			r := newRig(20)
@@ -205,8 +195,7 @@ func TestWorkThatOnlyTheOtherSaw(t *testing.T) {
 	}
 }
 
-// TestOneLateAnswer: a store that is late once a minute begins no window anew.
-func TestOneLateAnswer(t *testing.T) {
+func TestSingleStoreTimeoutDoesNotRestartWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(20)
 		r.source.set("a", 5, false)
@@ -230,9 +219,7 @@ func lateOnce(r *rig, ask func()) {
 	r.store.set(func() { r.store.err = nil })
 }
 
-// TestLateAtTheWaking: the answer that is late is that to who reads work and wakes the workload. A
-// worker takes the job, the other replica reads none, and the cooldown keeps the worker all the same.
-func TestLateAtTheWaking(t *testing.T) {
+func TestStoreTimeoutAtActivationKeepsCooldown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(0), request("a")
 		other := r.replica()
@@ -251,9 +238,7 @@ func TestLateAtTheWaking(t *testing.T) {
 	})
 }
 
-// TestLateBeforeSleep: a replica gets no answer in time and says active once more, before the other
-// puts the workload to sleep. That wakes nothing when it is asked again.
-func TestLateBeforeSleep(t *testing.T) {
+func TestStoreTimeoutBeforeZeroDoesNotReactivate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req := newRig(1), request("a")
 		other := r.replica()

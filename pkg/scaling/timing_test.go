@@ -42,8 +42,7 @@ type sourceFunc func(queries []Query) []Outcome
 
 func (f sourceFunc) Read(_ context.Context, queries []Query) []Outcome { return f(queries) }
 
-// A decision is of the moment at which it is given, however long it took.
-func TestADecisionIsOfItsMoment(t *testing.T) {
+func TestDecisionIsDatedAtResponse(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(r *rig, p *Policy)
 		takes  time.Duration
@@ -68,8 +67,7 @@ func TestADecisionIsOfItsMoment(t *testing.T) {
 	}
 }
 
-// A reading is as old as its answer, and not as the question.
-func TestAReadingIsDatedWhenItLands(t *testing.T) {
+func TestValueIsDatedAtEndOfRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		e := NewEvaluator(Options{Store: r.store, Observer: r.observer, Source: sourceFunc(func([]Query) []Outcome {
@@ -86,8 +84,7 @@ func TestAReadingIsDatedWhenItLands(t *testing.T) {
 	})
 }
 
-// Where there is nothing to decide on, the decision says why, and whose it is.
-func TestRefused(t *testing.T) {
+func TestRefusalNamesCauseAndPolicy(t *testing.T) {
 	left := errors.New("the caller has left")
 	for name, c := range map[string]struct {
 		native bool
@@ -121,9 +118,7 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// A reading lands while another caller waits for the store: that one needs no second, and
-// decides on the first.
-func TestAReadingThatLandedMeanwhile(t *testing.T) {
+func TestReadFinishedDuringLoadIsReused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		store := r.late()
@@ -142,9 +137,7 @@ func TestAReadingThatLandedMeanwhile(t *testing.T) {
 	})
 }
 
-// Reading takes time, in which a workload moves from 4 to 8. What is decided starts from
-// what runs then, if that can be seen, and is of the same workload.
-func TestWhatMovesWhileItIsRead(t *testing.T) {
+func TestScaleDuringReadIsObserved(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(o *fakeObserver)
 		want   int32
@@ -169,7 +162,7 @@ func TestWhatMovesWhileItIsRead(t *testing.T) {
 	}
 }
 
-func TestOptions(t *testing.T) {
+func TestOptionsAndDefaultsAreApplied(t *testing.T) {
 	for _, c := range []struct{ given, want Options }{
 		{Options{}, Options{Patience: 500 * time.Millisecond, ReadTimeout: 3 * time.Second, MaxPolicies: 200_000, ForgetAfter: time.Hour}},
 		{

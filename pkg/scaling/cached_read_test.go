@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// Who had a source read that gave no number is told; who asks again at once finds that on file.
-func TestUnread(t *testing.T) {
+func TestFailedReadIsReportedToItsRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(6)
 		r.source.set("a", 30, false)
@@ -29,8 +28,7 @@ func TestUnread(t *testing.T) {
 	})
 }
 
-// Who leaves reading to others reads only what nobody else has read for too long.
-func TestOnFile(t *testing.T) {
+func TestOnFileRequestReadsOnlyOverdueValues(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(1)
 		onFile := request("a")

@@ -10,9 +10,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/scaling/internal/keystate"
 )
 
-// A replica that cannot reach the source takes nothing from the others, whoever of them is asked
-// first: KEDA's round robin may well send it the first question of every poll.
-func TestOneReplicaCannotRead(t *testing.T) {
+func TestLocalReadFailureDoesNotAffectOtherPods(t *testing.T) {
 	for name, first := range map[string]bool{"is asked first": true, "is asked second": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -58,8 +56,7 @@ func TestOneReplicaCannotRead(t *testing.T) {
 	}
 }
 
-// A failure is news of the source, unless another process has read since the first in a row.
-func TestWhoseFailureItIs(t *testing.T) {
+func TestFailureIsLocalIfAnotherPodHasReadSince(t *testing.T) {
 	good, bad := Reading{Known: true}, Reading{Known: true, Error: "timed out"}
 	now := time.Now()
 	p := &Policy{Interval: time.Minute} // which makes it 105 s
@@ -85,9 +82,7 @@ func TestWhoseFailureItIs(t *testing.T) {
 	}
 }
 
-// Alone a process files every failure, reads once an interval, and is good again with its next
-// reading.
-func TestFailuresOfOne(t *testing.T) {
+func TestSinglePodStoresFailuresAndRecovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(4)
 		for i, fails := range []bool{false, true, true, false, true, false} {
@@ -107,9 +102,7 @@ func TestFailuresOfOne(t *testing.T) {
 	})
 }
 
-// While one fails to read the other reads and is faster to store: that reading stays, though a
-// push stream's failure is newer.
-func TestFailureIsOutrun(t *testing.T) {
+func TestConcurrentSuccessWinsOverFailure(t *testing.T) {
 	for name, outcomes := range map[string][]Outcome{"poll": nil, "push stream": {{Err: errors.New("timed out")}}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -138,8 +131,7 @@ func twoTriggers() Request {
 	return r
 }
 
-// Who can read one trigger of two does not lose that by failing at the other.
-func TestHalfBlind(t *testing.T) {
+func TestPartialReadFailureKeepsGoodValue(t *testing.T) {
 	pushed := []Outcome{{Value: 100}, {Err: ErrNoData}}
 	for name, play := range map[string]func(t *testing.T, r *rig, half *Evaluator, source *fakeSource) Decision{
 		"polled": func(t *testing.T, r *rig, half *Evaluator, source *fakeSource) Decision {
@@ -185,9 +177,8 @@ func TestHalfBlind(t *testing.T) {
 	}
 }
 
-// Two failures in a row do not make a source fail that another process reads: the cooldown and
-// the window would never end.
-func TestBlindTwiceInARow(t *testing.T) {
+// Otherwise the cooldown and the window would never end.
+func TestRepeatedLocalFailuresAreNotShared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(10)
 		blind, _ := r.blindTo("a")
@@ -203,9 +194,7 @@ func TestBlindTwiceInARow(t *testing.T) {
 	})
 }
 
-// A read that fails may take three seconds. What another process has read meanwhile counts for
-// everybody who waited for it, and for who asks next.
-func TestFailureThatTookLong(t *testing.T) {
+func TestSlowFailureUsesValueFromAnotherPod(t *testing.T) {
 	for name, c := range map[string]struct {
 		alone     bool
 		otherRead time.Duration // after the read that fails has begun
@@ -249,8 +238,7 @@ func TestFailureThatTookLong(t *testing.T) {
 	}
 }
 
-// A number that is none counts as a failure everywhere.
-func TestUncarriableIsReadOnceAnInterval(t *testing.T) {
+func TestInvalidValueIsReadOncePerInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(3)
 		r.source.set("a", 1e300, false)
@@ -264,8 +252,7 @@ func TestUncarriableIsReadOnceAnInterval(t *testing.T) {
 	})
 }
 
-// A failure long ago does not hide a new one, of which KEDA has to be told: it may be a password.
-func TestFailureOfLongAgo(t *testing.T) {
+func TestOldFailureDoesNotHideNewOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(5)
 		blind, _ := r.blindTo("a")

@@ -11,10 +11,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-// TestAPIServerAway: 20 are served while nobody sees the HPA follow, and the work dips for less
-// than the window. They stay, whatever ran when the API server last answered, and if the store is
-// lost too.
-func TestAPIServerAway(t *testing.T) {
+func TestAPIServerOutageHoldsServedCount(t *testing.T) {
 	for _, test := range []struct {
 		name        string
 		from        int32
@@ -44,9 +41,7 @@ func TestAPIServerAway(t *testing.T) {
 	}
 }
 
-// TestWhatMayRunUnseen: what was served last is kept without the API server, also where the source
-// fails, but not beyond a maximum; and nothing is kept of what was allowed to sleep.
-func TestWhatMayRunUnseen(t *testing.T) {
+func TestUnobservedCountRespectsMaximumAndInactivity(t *testing.T) {
 	reading := func(value float64) []Outcome { return []Outcome{{Value: value}} }
 	ten := int32(10)
 	for _, test := range []struct {
@@ -78,8 +73,7 @@ func TestWhatMayRunUnseen(t *testing.T) {
 	}
 }
 
-// TestOneIsCutOffFromTheAPIServer: who sees nothing lowers nothing, and follows who sees.
-func TestOneIsCutOffFromTheAPIServer(t *testing.T) {
+func TestPodWithoutAPIServerScalesDownOnlyWithPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(20)
 		blind := r.replica()
@@ -100,9 +94,7 @@ func TestOneIsCutOffFromTheAPIServer(t *testing.T) {
 	})
 }
 
-// TestOnlookerUnseen: cpu asks for 20, the HPA follows, and the API server is away, from which both the
-// count and what pods use come.
-func TestOnlookerUnseen(t *testing.T) {
+func TestAPIServerOutageHoldsCPUCount(t *testing.T) {
 	for _, behavior := range []*algorithm.Behavior{nil, request("a").Policy.Behavior} {
 		p := *request("a").Policy
 		p.Behavior = behavior
@@ -133,8 +125,7 @@ func TestOnlookerUnseen(t *testing.T) {
 	}
 }
 
-// TestShadowUnseen: a shadow imagines 25, and the source fails. What it sends keeps what ran.
-func TestShadowUnseen(t *testing.T) {
+func TestAPIServerOutageIgnoresShadowCount(t *testing.T) {
 	p := *request("a").Policy
 	p.Shadow = true
 	in := Input{Policy: &p, Elapsed: time.Minute, Observation: Observation{
@@ -151,9 +142,7 @@ func TestShadowUnseen(t *testing.T) {
 	}
 }
 
-// TestTargetEditedUnseen: the value loses no pods whichever target the HPA divides by. A native HPA's
-// is its user's, and not the policy's.
-func TestTargetEditedUnseen(t *testing.T) {
+func TestUnobservedTargetEditDoesNotScaleDown(t *testing.T) {
 	for _, test := range []struct {
 		seen, policy algorithm.Milli
 		native       bool
@@ -179,9 +168,7 @@ func TestTargetEditedUnseen(t *testing.T) {
 	}
 }
 
-// TestCutOffFromAll: who reaches neither the API server nor the store, and saw nothing run last, cannot
-// know that it still is so.
-func TestCutOffFromAll(t *testing.T) {
+func TestIsolatedPodDoesNotReportInactive(t *testing.T) {
 	for _, test := range []struct {
 		name            string
 		stale, degraded bool
@@ -210,9 +197,8 @@ func TestCutOffFromAll(t *testing.T) {
 	}
 }
 
-// TestPassThroughUnseen: nobody sees the HPA grow from 5 to 25. One reading asks for 5, and then the source
-// fails. An HPA that gets no reading lowers nothing: so the 25 that its window held are sent.
-func TestPassThroughUnseen(t *testing.T) {
+// The HPA scales from 5 to 25 unobserved. One value needs 5, and then the source fails.
+func TestAPIServerOutageKeepsHPAWindowInPassThrough(t *testing.T) {
 	for _, stale := range []bool{false, true} {
 		policy := *request("a").Policy
 		policy.Behavior = nil

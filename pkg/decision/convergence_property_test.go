@@ -37,10 +37,8 @@ func drawFollower(t *rapid.T) (h *follower, every time.Duration) {
 	return h, time.Duration(rapid.SampledFrom([]int{15, 30, 60}).Draw(t, "asked every")) * time.Second
 }
 
-// TestEveryLoadIsReached: behind an HPA of any tolerance, whatever the windows, the rate policies
-// and the bounds, a load that stays gets the count that it asks for, within the bounds, or one
-// from which no value would take the HPA there; and then nothing moves any more.
-func TestEveryLoadIsReached(t *testing.T) {
+// The count settles at the desired replicas, or as close as bounds and tolerance allow.
+func TestSteadyLoadConverges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h, every := drawFollower(t)
 		least, most := *h.in.Policy.Min, *h.in.Policy.Max
@@ -60,9 +58,8 @@ func TestEveryLoadIsReached(t *testing.T) {
 	})
 }
 
-// TestEveryWorkloadFallsAsleep: once there is no work, KEDA may switch off, whatever the policy; not
-// before the cooldown is over, and not at a count that can still fall.
-func TestEveryWorkloadFallsAsleep(t *testing.T) {
+// It does so only after the cooldown, and once the count can fall no further.
+func TestIdleWorkloadAlwaysScalesToZero(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h, every := drawFollower(t)
 		h.follow(float64(rapid.Int32Range(1, 150).Draw(t, "jobs")), time.Hour, every)

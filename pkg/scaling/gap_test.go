@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// TestUnansweredIsNotQuiet: the queue is empty once, then nothing is read for a while, and then it is
-// empty again. Window and cooldown are a minute. Only where nobody has asked has the quiet lasted.
-func TestUnansweredIsNotQuiet(t *testing.T) {
+// The queue is empty before and after a gap. Only a pause in polling counts as idle time.
+func TestUnservedRequestsDoNotCountAsIdleTime(t *testing.T) {
 	const sync = 15 * time.Second
 	wrong := request("a")
 	wrong.Policy.Invalid = ErrBadPolicy
@@ -78,9 +77,8 @@ func TestUnansweredIsNotQuiet(t *testing.T) {
 	}
 }
 
-// TestUnansweredForThreeIntervals: that is less than failed reads take to hold a count, and longer
-// than the window.
-func TestUnansweredForThreeIntervals(t *testing.T) {
+// Three intervals are longer than the window, but too short for failed reads to restart it.
+func TestShortRefusalRestartsWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, req, wrong := newRig(20), request("a"), request("a")
 		req.Policy.Interval, wrong.Policy.Invalid = 30*time.Second, ErrBadPolicy
