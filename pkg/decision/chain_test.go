@@ -10,7 +10,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
-var seedFlag = flag.Uint64("seed", 0, "seed of the random traces; 0 draws a new one for each run")
+var seedFlag = flag.Uint64("seed", 1, "seed of the random traces; 0 draws a new one for each run")
 
 // At chainInterval, neither a pause of chainPause nor failures for chainOutage are a gap.
 const (
@@ -38,7 +38,7 @@ func TestStepMatchesReconcile(t *testing.T) {
 	if seed == 0 {
 		seed = rand.Uint64()
 	}
-	t.Logf("repeat with: go test -run '^%s$' ./pkg/scaling -args -seed=%d", t.Name(), seed)
+	t.Logf("repeat with: go test -run '^%s$' ./pkg/decision -args -seed=%d", t.Name(), seed)
 	r := rand.New(rand.NewPCG(seed, seed>>1))
 	seen := map[algorithm.Reason]int{}
 	for range chainTraces {

@@ -179,7 +179,7 @@ func request(server string) Request {
 	b := algorithm.DefaultBehavior()
 	b.ScaleDown.Window = time.Minute
 	b.ScaleUp.Policies = []algorithm.RatePolicy{{Type: algorithm.PodsPolicy, Value: 100000, Period: time.Second}}
-	return Request{Ref: Ref{KindScaledObject, "shop", server}, Policy: &Policy{
+	return Request{Ref: Ref{Kind: KindScaledObject, Namespace: "shop", Name: server}, Policy: &Policy{
 		Metric: "m", Target: 1000, Behavior: &b, Cooldown: time.Minute, Interval: 5 * time.Second,
 		Triggers: []Trigger{{Type: "fake", Target: 5000, Query: fakeQuery{server, "jobs at " + server}}},
 	}}

@@ -36,7 +36,7 @@ func TestWriteBackAfterLossRestartsWindowAndCooldown(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r, key := newRig(test.running), Key{}
 			quiet := func(at time.Duration) *Record {
-				return &Record{Seeded: true, Time: time.Now().Add(at - time.Hour), Clock: at, EvaluatedAt: at, Replicas: test.running, Sight: Sight{1, at}}
+				return &Record{Seeded: true, Time: time.Now().Add(at - time.Hour), Clock: at, EvaluatedAt: at, Replicas: test.running, Sight: Sight{Revision: 1, At: at}}
 			}
 			stepped(r.memory, key, quiet(time.Hour), false)
 			skipped := Skipped{Before: time.Hour + time.Second}

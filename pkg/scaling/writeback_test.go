@@ -38,7 +38,7 @@ func TestWriteBackStoresOfflineStateOnce(t *testing.T) {
 			r.store.set(func() { r.store.readOnly, r.store.err, r.store.ttl = false, nil, 0 })
 			time.Sleep(writeBackEvery)
 			synctest.Wait()
-			loaded, _ := r.store.Load(t.Context(), Key{req.Ref, "apps/Deployment/worker", req.Policy.Record})
+			loaded, _ := r.store.Load(t.Context(), Key{Ref: req.Ref, Target: "apps/Deployment/worker", Record: req.Policy.Record})
 			saved := loaded.Record
 			if saved.Served != 20 || saved.Clock-saved.EvaluatedAt != saved.Time.Sub(decided) || r.store.ttl != ttl-saved.Time.Sub(decided) {
 				t.Errorf("read only %v: saved %d of %v before, for %v; want 20 of %v, for %v",
@@ -92,7 +92,7 @@ func TestWriteBackKeepsConcurrentDecision(t *testing.T) {
 		})
 		time.Sleep(20 * time.Second)
 		synctest.Wait()
-		loaded, _ := r.store.Load(t.Context(), Key{req.Ref, "apps/Deployment/worker", req.Policy.Record})
+		loaded, _ := r.store.Load(t.Context(), Key{Ref: req.Ref, Target: "apps/Deployment/worker", Record: req.Policy.Record})
 		if loaded.Record == nil || loaded.Record.Served != 20 {
 			t.Errorf("saved %+v, want 20 served", loaded.Record)
 		}

@@ -74,10 +74,10 @@ func TestUnobservedPolicyCannotOutgrowQuota(t *testing.T) {
 func TestDroppingUnknownPolicyKeepsQuota(t *testing.T) {
 	m := New(10, 2)
 	name := func(metric string) Name {
-		return Name{decision.Ref{decision.KindScaledObject, "shop", "worker"}, metric}
+		return Name{decision.Ref{Kind: decision.KindScaledObject, Namespace: "shop", Name: "worker"}, metric}
 	}
 	for _, metric := range []string{"a", "b"} {
-		m.Put(&decision.Decision{Key: decision.Key{name(metric).Ref, "apps/Deployment/worker", metric}}, 1, &decision.Decision{}, time.Time{})
+		m.Put(&decision.Decision{Key: decision.Key{Ref: name(metric).Ref, Target: "apps/Deployment/worker", Record: metric}}, 1, &decision.Decision{}, time.Time{})
 	}
 	m.Delete(name("c"))
 	if err := m.Admit(name("d"), 1); err == nil {
