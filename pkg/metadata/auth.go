@@ -1,5 +1,7 @@
 package metadata
 
+import "strings"
+
 // Auth holds the resolved parameters of a TriggerAuthentication or
 // ClusterTriggerAuthentication. Problems never quote their values.
 type Auth struct {
@@ -29,6 +31,9 @@ func NewWithAuth(values map[string]string, auth Auth) *Map {
 
 // AuthName returns the Name of the Map's Auth, or "" if it has none.
 func (m *Map) AuthName() string { return m.auth.Name }
+
+// AuthParameter reads a parameter that only Auth may supply.
+func (m *Map) AuthParameter(name string) string { return strings.TrimSpace(m.auth.Params[name]) }
 
 // AuthParameters lists the authentication parameters that the keys accept.
 func AuthParameters(keys []Key) []string {

@@ -101,3 +101,5 @@ func fieldNames(fields []Key) string {
 }
 
 func plain(n float64) string { return strconv.FormatFloat(n, 'f', -1, 64) }
+
+func (k Key) sensitive() bool { return k.Secret || strings.Contains(k.Name, "TLS") }

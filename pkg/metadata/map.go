@@ -162,35 +162,44 @@ func (m *Map) Remark(format string, args ...any) {
 	m.findings.warnings = append(m.findings.warnings, remark)
 }
 
-// Finish accounts for the entries that were not read: one whose name is nearly that
-// of a known key is a problem, any other that is not known a warning.
+// Finish warns about unknown keys, which KEDA ignores, and suggests the nearest known one. A
+// misspelled credential or TLS key is a problem: ignoring it could expose a password.
 func (m *Map) Finish(known ...[]Key) {
-	m.finish(known, func(name string) {
-		m.Warn("%s: unknown key, ignored", spelled(name))
+	keys := slices.Concat(known...)
+	m.finish(keys, func(name, near string) {
+		switch {
+		case near == "":
+			m.Warn("%s: unknown key, ignored", name)
+		case slices.ContainsFunc(keys, func(k Key) bool { return k.sensitive() && slices.Contains(m.names(k), near) }):
+			m.Conflict("%s: unknown key, did you mean %s?", name, near)
+		default:
+			m.Warn("%s: unknown key, ignored; did you mean %s?", name, near)
+		}
 	})
 }
 
-// FinishStrict is Finish where every unknown entry is a problem.
+// FinishStrict reports every unknown key as a problem.
 func (m *Map) FinishStrict(known ...[]Key) {
-	m.finish(known, func(name string) {
-		m.Conflict("%s: unknown key, must be one of %s", spelled(name), fieldNames(slices.Concat(known...)))
+	keys := slices.Concat(known...)
+	m.finish(keys, func(name, near string) {
+		if near != "" {
+			m.Conflict("%s: unknown key, did you mean %s?", name, near)
+		} else {
+			m.Conflict("%s: unknown key, must be one of %s", name, fieldNames(keys))
+		}
 	})
 }
 
-func (m *Map) finish(known [][]Key, unknown func(name string)) {
+func (m *Map) finish(keys []Key, unknown func(name, near string)) {
 	var names []string
-	for _, k := range slices.Concat(known...) {
+	for _, k := range keys {
 		names = append(names, m.names(k)...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.values)) {
 		if m.handled[name] || slices.Contains(names, name) {
 			continue
 		}
-		if near := Nearest(name, names); near != "" {
-			m.Conflict("%s: unknown key, did you mean %s?", spelled(name), near)
-			continue
-		}
-		unknown(name)
+		unknown(spelled(name), Nearest(name, names))
 	}
 }
 

@@ -49,7 +49,7 @@ func TestHTTPResponsesAreNotQuoted(t *testing.T) {
 		{"a length", prometheus, lines("HTTP/1.1 200 OK\r\nContent-Length: planted\r\n\r\n"), noHTTP},
 		{"an encoding", prometheus, lines("HTTP/1.1 200 OK\r\nTransfer-Encoding: planted\r\n\r\n"), noHTTP},
 		{"chunks", prometheus, lines("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nplanted\r\n"), "the response is incomplete: invalid HTTP encoding"},
-		{"a redirect", prometheus, move(302, byName(sourcetest.Serve(t, say(403, "")))+"/planted"), "302 Found: redirected to another host, which is not followed"},
+		{"a redirect", prometheus, move(302, byName(sourcetest.Serve(t, say(403, "")))+"/planted"), "403 Forbidden after a redirect"},
 		{"a redirect to nowhere", prometheus, move(302, "http://%planted"), noHTTP},
 		{"a page", prometheus, say(200, "<html>planted"), "not a Prometheus response: up to 16 bytes of text/html"},
 		{"JSON", prometheus, say(200, `{"planted":"planted"}`), "not a Prometheus response (no data field): up to 32 bytes of JSON"},

@@ -21,15 +21,26 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/source/internal/redissource"
 )
 
+// Defaults of Options.
+const (
+	DefaultTimeout          = driver.DefaultTimeout
+	DefaultMaxResponseBytes = driver.DefaultMaxResponseBytes
+	DefaultMaxConnections   = driver.DefaultMaxConnections
+)
+
 // Options configure a Table. The zero value is ready to use.
 type Options struct {
-	// Timeout limits each read. Default: 3 s.
+	// Timeout limits each read of a trigger that sets no timeout of its own.
 	Timeout time.Duration
 	// Idle is how long unused connections stay open. Default: 10 minutes, twice the longest
 	// interval of a trigger.
 	Idle time.Duration
 	// Parsing is the number of HTTP responses parsed concurrently. Default: 4.
 	Parsing int
+	// MaxResponseBytes limits the decompressed size of a metrics-api response.
+	MaxResponseBytes int64
+	// MaxConnections limits the concurrent requests to one HTTP server.
+	MaxConnections int
 	// Addresses restricts where triggers may connect. Nil applies the defaults of package
 	// egress, which deny loopback.
 	Addresses *egress.Rules
@@ -37,6 +48,9 @@ type Options struct {
 	Pods Pods
 	// Delegates serves external-metric triggers. If nil, they are invalid.
 	Delegates Delegates
+	// Endpoints lists the ready endpoints of a Service as URL hosts. If nil, triggers that set
+	// aggregateFromKubeServiceEndpoints are invalid.
+	Endpoints func(ctx context.Context, namespace, service, port string) ([]string, error)
 }
 
 // Pods measures the resource usage of pods.
@@ -63,11 +77,12 @@ type Table struct{ registry driver.Registry }
 func New(o Options) *Table {
 	config := driver.Config{
 		Timeout: o.Timeout, Idle: o.Idle, Parsing: o.Parsing, Addresses: o.Addresses,
+		MaxResponseBytes: o.MaxResponseBytes, MaxConnections: o.MaxConnections,
 	}.WithDefaults()
 	t, client := &Table{}, httpsource.NewClient(config)
 	redissource.Register(&t.registry, config)
 	prometheus.Register(&t.registry, client)
-	metricsapi.Register(&t.registry, client)
+	metricsapi.Register(&t.registry, client, o.Endpoints)
 	cron.Register(&t.registry)
 	podusage.Register(&t.registry, config, o.Pods)
 	externalmetric.Register(&t.registry, config, o.Delegates)

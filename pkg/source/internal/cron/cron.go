@@ -87,15 +87,22 @@ func parseWindow(m *metadata.Map) *cronWindow {
 	w := &cronWindow{zoneText: m.Text(timezoneKey), desired: m.Whole(desiredReplicasKey)}
 	w.start, w.startText = parseCron(m, cronStartKey)
 	w.end, w.endText = parseCron(m, cronEndKey)
-	if w.start == w.end && w.startText != "" && w.endText != "" {
+	if w.startText != "" && m.Text(cronStartKey) == m.Text(cronEndKey) {
 		m.Problem(cronEndKey, "it equals start, so the window would never end")
 	}
 	zone, err := time.LoadLocation(w.zoneText)
-	if err != nil || zone == time.Local { // "Local" is that of whichever replica answers
+	if zone == time.Local { // it must not depend on the pod
+		m.Warn("timezone: Local is treated as UTC; name the time zone")
+		zone = time.UTC
+	}
+	if err != nil {
 		m.Problem(timezoneKey, "")
 		zone = time.UTC
 	}
 	w.zone = zone
+	if w.startText != "" && w.endText != "" {
+		w.warn(m)
+	}
 	w.name = fmt.Sprintf("cron %s to %s %s", w.startText, w.endText, failure.OneLine(w.zoneText))
 	w.asks = fmt.Sprintf("%s for %d", w.name, w.desired)
 	return w
@@ -108,8 +115,8 @@ func parseCron(m *metadata.Map, k metadata.Key) (cron.SpecSchedule, string) {
 	if text == "" { // which is reported
 		return cron.SpecSchedule{}, ""
 	}
-	if strings.HasPrefix(text, "TZ=") || strings.HasPrefix(text, "CRON_TZ=") {
-		m.Problem(k, "the zone belongs into timezone")
+	if strings.Contains(text, "TZ=") && !strings.Contains(text, " ") { // the parser would panic
+		m.Problem(k, "")
 		return cron.SpecSchedule{}, ""
 	}
 	schedule, err := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(text)
@@ -118,8 +125,8 @@ func parseCron(m *metadata.Map, k metadata.Key) (cron.SpecSchedule, string) {
 		return cron.SpecSchedule{}, ""
 	}
 	spec, ok := schedule.(*cron.SpecSchedule)
-	if !ok || spec.Next(leapYear).IsZero() {
-		m.Problem(k, "this never happens")
+	if !ok {
+		m.Problem(k, "")
 		return cron.SpecSchedule{}, ""
 	}
 	return *spec, text
@@ -132,7 +139,12 @@ var leapYear = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 func (w *cronWindow) at(moment time.Time) scaling.Outcome {
 	moment = moment.In(w.zone)
 	start, end := w.start.Next(moment), w.end.Next(moment)
-	if start.Before(end) {
+	switch {
+	case start.IsZero():
+		return scaling.Outcome{Value: float64(w.desired), Note: "always active: start never occurs"}
+	case end.IsZero():
+		return scaling.Outcome{Note: "never active: end never occurs"}
+	case start.Before(end):
 		return scaling.Outcome{Note: "from " + w.show(start)}
 	}
 	return scaling.Outcome{Value: float64(w.desired), Note: "until " + w.show(end)}
@@ -150,4 +162,43 @@ func read(_ context.Context, windows []*cronWindow) ([]scaling.Outcome, error) {
 		outcomes[i] = w.at(now)
 	}
 	return outcomes, nil
+}
+
+// warn reports schedules that KEDA accepts but that are unlikely to work as intended.
+func (w *cronWindow) warn(m *metadata.Map) {
+	start, end := w.start.Next(leapYear), w.end.Next(leapYear)
+	if start.IsZero() || end.IsZero() {
+		m.Remark("the window is %s", w.at(leapYear).Note)
+		return
+	}
+	if w.start == w.end {
+		m.Remark("the window is always active: start and end are the same schedule")
+		return
+	}
+	const layout = "Monday 15:04"
+	if from, to := repeats(&w.end, &w.start); !from.IsZero() {
+		m.Warn("end: occurs again before the next start, so the window stays active, for example from %s to %s; give start and end matching days",
+			from.Format(layout), to.Format(layout))
+	} else if from, to := repeats(&w.start, &w.end); !from.IsZero() {
+		m.Warn("start: occurs again before the next end, and only the last one opens the window: for example %s instead of %s",
+			to.Format(layout), from.Format(layout))
+	}
+}
+
+// repeats finds consecutive occurrences of a without one of b between them. It looks in UTC,
+// so that daylight saving time causes no warning.
+func repeats(a, b cron.Schedule) (first, last time.Time) {
+	last = a.Next(b.Next(leapYear))
+	for range 62 { // two months of a daily schedule
+		next := a.Next(last)
+		repeated := next.Before(b.Next(last))
+		if next.IsZero() || (!repeated && !first.IsZero()) {
+			break
+		}
+		if repeated && first.IsZero() {
+			first = last
+		}
+		last = next
+	}
+	return first, last
 }

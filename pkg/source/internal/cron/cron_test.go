@@ -206,18 +206,14 @@ func TestCronProblems(t *testing.T) {
 	}{
 		{values{"timezone": "asia/kolkata"}, `timezone "asia/kolkata": ` + zones},
 		{values{"timezone": "UTC+2"}, `timezone "UTC+2": ` + zones},
-		{values{"timezone": "Local"}, `timezone "Local": ` + zones},
 		{values{"timezone": "../etc/passwd"}, `timezone "../etc/passwd": ` + zones},
 		{values{"start": "31 * * * *", "end": "31 * * * * "}, `end "31 * * * *": ` + fields + " (it equals start, so the window would never end)"},
 		{values{"start": "0 8 * * *", "end": "00  8 ? * 0-6"}, ""},
-		{values{"start": "0 8 * * *", "end": "00  8 * * ?"}, `end "00  8 * * ?": ` + fields + " (it equals start, so the window would never end)"},
 		{values{"start": "0 8 L * *"}, `start "0 8 L * *": ` + fields + ` (failed to parse int from L: strconv.Atoi: parsing "L": invalid syntax)`},
 		{values{"start": "@daily"}, `start "@daily": ` + fields + " (parser does not accept descriptors: @daily)"},
 		{values{"start": "0 8 * *"}, `start "0 8 * *": ` + fields + " (expected exactly 5 fields, found 4: [0 8 * *])"},
-		{values{"start": "0 0 30 2 *"}, `start "0 0 30 2 *": ` + fields + " (this never happens)"},
 		{values{"start": "0 0 29 2 *"}, ""},
-		{values{"start": "TZ=UTC"}, `start "TZ=UTC": ` + fields + " (the zone belongs into timezone)"},
-		{values{"end": "CRON_TZ=Asia/Tokyo 0 8 * * *"}, `end "CRON_TZ=Asia/Tokyo 0 8 * * *": ` + fields + " (the zone belongs into timezone)"},
+		{values{"start": "TZ=UTC"}, `start "TZ=UTC": ` + fields},
 		{values{"start": ""}, "start is missing: " + fields},
 		{values{"desiredReplicas": ""}, "desiredReplicas is missing: " + counts},
 		{values{"desiredReplicas": "0"}, `desiredReplicas "0": ` + counts},
@@ -276,5 +272,30 @@ func TestTimeZonesAreEmbedded(t *testing.T) {
 	list, err := exec.CommandContext(t.Context(), "go", "list", "-f", "{{.Imports}}", ".").Output()
 	if err != nil || !strings.Contains(string(list), "time/tzdata") {
 		t.Errorf("imports: %s, %v", list, err)
+	}
+}
+
+func TestSurprisingSchedulesWorkAsInKEDAWithAWarning(t *testing.T) {
+	saturday := instant(t, "2026-01-10T03:00:00Z")
+	for _, tt := range []struct {
+		zone, start, end string
+		value            float64
+		warning          string
+	}{
+		{"UTC", "30 6 * * 1-5", "10 22 * * *", 5, "stays active, for example from Friday 22:10 to Sunday 22:10"},
+		{"UTC", "* 8 * * *", "0 17 * * *", 0, "08:59 instead of Sunday 08:00"},
+		{"UTC", "0 8 * * *", "00 8 * * *", 5, "always active"},
+		{"UTC", "0 0 30 2 *", "0 8 * * *", 5, "start never occurs"},
+		{"UTC", "0 8 * * *", "0 0 30 2 *", 0, "end never occurs"},
+		{"Local", "0 2 * * *", "0 4 * * *", 5, "treated as UTC"},
+		{"UTC", "TZ=Asia/Tokyo 0 11 * * *", "CRON_TZ=Asia/Tokyo 0 13 * * *", 5, ""},
+		{"UTC", "0 17 * * 1-5", "0 9 * * 1-5", 5, ""},
+		{"America/New_York", "30 2 * * *", "0 6 * * *", 0, ""},
+	} {
+		trigger, _, m := sourcetest.Parse(newTable(), "cron", values{"timezone": tt.zone, "start": tt.start, "end": tt.end, "desiredReplicas": "5"})
+		got, warning := trigger.Query.(*cronWindow).at(saturday), strings.Join(m.Warnings(), "; ")
+		if m.Err() != nil || got.Value != tt.value || !strings.Contains(warning, tt.warning) || (warning == "") != (tt.warning == "") {
+			t.Errorf("%+v: got %v, %q, %v", tt, got.Value, warning, m.Err())
+		}
 	}
 }

@@ -14,9 +14,8 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
-// MaxTarget is 10 GB where a reading is of bytes. A count times a target is at most
-// algorithm.MaxMilli, so that 900 replicas can still be held.
-const MaxTarget = 1e10
+// MaxTarget is the largest metric value that Kubernetes can represent.
+const MaxTarget = float64(algorithm.MaxMilli / 1000)
 
 // TargetKey describes a per-replica target with KEDA's default of 5.
 func TargetKey(name, meaning string) metadata.Key {
@@ -34,7 +33,7 @@ func RequiredTargetKey(name, of string) metadata.Key {
 // ActivationKey describes an activation threshold.
 func ActivationKey(name string) metadata.Key {
 	return metadata.Key{
-		Name: name, Kind: metadata.Number, Range: metadata.AtLeast(0), Default: "0",
+		Name: name, Kind: metadata.Number, Range: metadata.AtLeast(math.Inf(-1)), Format: "a number", Default: "0",
 		Meaning: "The trigger is active when the value is strictly greater than this.",
 	}
 }

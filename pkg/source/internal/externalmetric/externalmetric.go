@@ -57,7 +57,9 @@ var (
 
 // Register adds the external-metric trigger. Without delegates it is invalid.
 func Register(r *driver.Registry, config driver.Config, delegates Delegates) {
-	driver.Register(r, external{delegates, config.Timeout}.read, driver.Type{
+	// Each delegate has its own timeout of up to 30 s, which must not be cut short.
+	timeout := max(config.Timeout, 31*time.Second)
+	driver.Register(r, external{delegates, timeout}.read, driver.Type{
 		Name: "external-metric",
 		Keys: []metadata.Key{
 			delegateKey, externalNameKey, metricSelectorKey, combineKey, externalTargetKey, externalActivationKey,
@@ -65,6 +67,7 @@ func Register(r *driver.Registry, config driver.Config, delegates Delegates) {
 		Interval: 15 * time.Second, // the HPA sync period
 		Parse: func(m *metadata.Map) (scaling.Trigger, string) {
 			q := parseExternal(m, delegates)
+			q.timeout = timeout
 			return scaling.Trigger{
 				Costly:     true,
 				Target:     driver.Target(m, externalTargetKey),
@@ -85,6 +88,7 @@ type externalQuery struct {
 	// id names what is asked, however it is combined.
 	id        string
 	namespace string
+	timeout   time.Duration
 }
 
 var _ scaling.Scoped = externalQuery{}
@@ -94,6 +98,9 @@ func (q externalQuery) Server() string { return q.id + " in " + q.namespace }
 
 // String names the query, such as "max of external metric jobs{app=shop} of delegate keda".
 func (q externalQuery) String() string { return q.name }
+
+// ReadTimeout is the time that a read may take.
+func (q externalQuery) ReadTimeout() time.Duration { return q.timeout }
 
 // In is the query of one workload.
 func (q externalQuery) In(s scaling.Scope) scaling.Query {

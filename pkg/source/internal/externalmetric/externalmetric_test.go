@@ -104,7 +104,7 @@ func TestExternalMetricProblems(t *testing.T) {
 		"a selector":        {two, externalMetadata("delegate", "keda", "metricSelector", "a=="), ""},
 		"no selector":       {two, externalMetadata("delegate", "keda", "metricSelector", "a in"), `metricSelector "a in": must be a label selector such as scaledobject.keda.sh/name=worker`},
 		"no way to combine": {two, externalMetadata("delegate", "keda", "combine", "avg"), `combine "avg": must be one of sum, max, one`},
-		"no target":         {two, externalMetadata("delegate", "keda", "targetValue", ""), "targetValue is missing: must be a number from 0.001 to 10000000000"},
+		"no target":         {two, externalMetadata("delegate", "keda", "targetValue", ""), "targetValue is missing: must be a number from 0.001 to 9000000000000"},
 		"a namespace":       {two, externalMetadata("delegate", "keda", "namespace", "bank"), "namespace: unknown key"},
 	} {
 		_, _, _, err := parseExternalMetric(t, test.delegates, test.values)

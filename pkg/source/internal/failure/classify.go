@@ -13,6 +13,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/egress"
@@ -33,7 +34,7 @@ func (c Classifier) Wrap(err error) error {
 	if IsTimeout(err) {
 		return ErrTimeout
 	}
-	return New(cmp.Or(c.describe(err), c.Unknown), err)
+	return New(cmp.Or(c.describe(err), c.Unknown)+c.advice(err), err)
 }
 
 func (c Classifier) describe(err error) string {
@@ -111,4 +112,33 @@ func describeTLS(err error) string {
 		return "tls: handshake failed; check that the port serves TLS 1.2 or later"
 	}
 	return ""
+}
+
+// advice returns the likely fix for common network and TLS errors.
+func (c Classifier) advice(err error) string {
+	lookup, isLookup := errors.AsType[*net.DNSError](err)
+	switch {
+	case isLookup && !strings.Contains(lookup.Name, ".") && strings.Contains(c.Address, lookup.Name):
+		return "; short names resolve in Dashpot's namespace, so use " + lookup.Name + ".<namespace>.svc.cluster.local"
+	case isLookup:
+		return "; check the host name and cluster DNS"
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return "; check the port and that the Service has ready endpoints"
+	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
+		return "; check the address and NetworkPolicies"
+	case IsDisconnect(err):
+		return "; the server closed the connection, check whether it requires TLS"
+	case errors.Is(err, http.ErrSchemeMismatch):
+		return "; use http:// or the server's TLS port"
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return "; set ca to the server's CA certificate"
+	case errors.As(err, new(x509.HostnameError)):
+		return "; use a name that the certificate lists"
+	}
+	return ""
+}
+
+// IsDisconnect reports whether the server closed the connection.
+func IsDisconnect(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }

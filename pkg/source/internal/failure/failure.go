@@ -27,7 +27,7 @@ func (e messageError) Unwrap() error { return e.cause }
 func New(message string, cause error) error { return messageError{message, cause} }
 
 // ErrTimeout stands for every timeout, because it is chance which deadline fires first.
-var ErrTimeout = New("timed out waiting for a response", context.DeadlineExceeded)
+var ErrTimeout = New("timed out waiting for a response; check the server and the network, or raise timeout (HTTP triggers) or --source-timeout", context.DeadlineExceeded)
 
 // NoResponse is the error of a read whose context has ended.
 func NoResponse(cause error) error {

@@ -22,20 +22,20 @@ const (
 
 var (
 	apiAuthModesKey = metadata.Key{
-		Name: "authModes", Aliases: []string{"authMode"},
+		Name: "authModes", Auth: metadata.AuthBeforeEnv, Aliases: []string{"authMode"},
 		Format:  "one or more of apiKey, basic, bearer, tls, separated by commas, but not bearer and basic together",
 		Meaning: "Authentication methods. Credentials for other methods are not sent.",
 	}
 	apiKeyKey = metadata.Key{
-		Name: "apiKey", Secret: true,
+		Name: "apiKey", Auth: metadata.AuthBeforeEnv, Secret: true,
 		Meaning: "Key for authModes apiKey.",
 	}
 	methodKey = metadata.Key{
-		Name: "method", Choices: []string{inHeader, inQuery}, Default: inHeader,
+		Name: "method", Auth: metadata.AuthBeforeEnv, Choices: []string{inHeader, inQuery}, Default: inHeader,
 		Meaning: "Send the API key as a header or as a query parameter.",
 	}
 	keyParamNameKey = metadata.Key{
-		Name: "keyParamName", Format: "the name of a header or parameter",
+		Name: "keyParamName", Auth: metadata.AuthBeforeEnv, Format: "the name of a header or parameter",
 		Meaning: "Name of the API key's header (default X-API-KEY) or query parameter (default api_key).",
 	}
 )

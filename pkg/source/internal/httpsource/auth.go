@@ -21,19 +21,19 @@ const (
 
 var (
 	authModesKey = metadata.Key{
-		Name: "authModes", Aliases: []string{"authMode"},
-		Format:  "one or more of bearer, basic, custom, tls, separated by commas, but not bearer and basic together",
+		Name: "authModes", Auth: metadata.AuthBeforeEnv, Aliases: []string{"authMode"},
+		Format:  "one or more of bearer, basic, oauth, custom, tls, separated by commas, with at most one of the first three",
 		Meaning: "Authentication methods. Credentials for other methods are not sent.",
 	}
 	bearerTokenKey = metadata.Key{
-		Name: "bearerToken", Aliases: []string{"token"}, Format: "a token without line breaks", Secret: true,
+		Name: "bearerToken", Auth: metadata.AuthBeforeEnv, Aliases: []string{"token"}, Format: "a token without line breaks", Secret: true,
 		Meaning: "Token for authModes bearer.",
 	}
-	httpUsernameKey     = metadata.Key{Name: "username", Secret: true, Meaning: "Username for authModes basic."}
-	httpPasswordKey     = metadata.Key{Name: "password", Secret: true, Meaning: "Password for authModes basic."}
-	customAuthHeaderKey = metadata.Key{Name: "customAuthHeader", Secret: true, Format: "the name of a header", Meaning: "Header name for authModes custom."}
+	httpUsernameKey     = metadata.Key{Name: "username", Auth: metadata.AuthBeforeEnv, Secret: true, Meaning: "Username for authModes basic."}
+	httpPasswordKey     = metadata.Key{Name: "password", Auth: metadata.AuthBeforeEnv, Secret: true, Meaning: "Password for authModes basic."}
+	customAuthHeaderKey = metadata.Key{Name: "customAuthHeader", Auth: metadata.AuthBeforeEnv, Secret: true, Format: "the name of a header", Meaning: "Header name for authModes custom."}
 	customAuthValueKey  = metadata.Key{
-		Name: "customAuthValue", Format: "a string without line breaks", Secret: true,
+		Name: "customAuthValue", Auth: metadata.AuthBeforeEnv, Format: "a string without line breaks", Secret: true,
 		Meaning: "Header value for authModes custom.",
 	}
 )
@@ -58,7 +58,8 @@ func parseAuthModes(m *metadata.Map, k metadata.Key, legal ...authMode) []string
 	isLegal := func(mode string) bool {
 		return slices.ContainsFunc(legal, func(l authMode) bool { return l.name == mode })
 	}
-	if slices.ContainsFunc(modes, func(mode string) bool { return !isLegal(mode) }) || (names(authBearer) && names(authBasic)) {
+	if slices.ContainsFunc(modes, func(mode string) bool { return !isLegal(mode) }) ||
+		(names(authBearer) && names(authBasic)) || (names(authOAuth) && (names(authBearer) || names(authBasic))) {
 		m.Problem(k, "")
 		return nil
 	}

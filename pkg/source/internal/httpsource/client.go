@@ -1,18 +1,22 @@
 package httpsource
 
 import (
-	"cmp"
+	"bufio"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
+	"net/url"
+	"strings"
+	"time"
 
+	"golang.org/x/oauth2"
+	"golang.org/x/sync/semaphore"
 	"golang.org/x/sync/singleflight"
 
-	"github.com/dashpot-project/dashpot/pkg/egress"
+	"github.com/dashpot-project/dashpot/pkg/recent"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/connpool"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
@@ -21,135 +25,129 @@ import (
 )
 
 const (
-	// MaxInFlight is how many requests one replica has under way at one server, at most:
-	// less than half of the 20 queries that Prometheus runs at a time.
-	MaxInFlight = 8
-	// MaxResponse is the longest answer that is read. One of one series has some 200 bytes.
-	MaxResponse = 1 << 20
-	// shortAnswer is how long an answer may be that nobody counts, longAnswers how many
-	// others there may be for each that is looked at.
-	shortAnswer, longAnswers = 64 << 10, 4
-	// maxHeaders is how long an answer's headers may be, all together.
-	maxHeaders = 64 << 10
-	// maxRedirects is enough for http to https and a path to another.
-	maxRedirects = 3
+	// maxQueueTime is how long a request may wait for a connection before its timeout starts.
+	maxQueueTime = 10 * time.Second
+	maxHeaders   = 64 << 10
+	maxRedirects = 10
 )
 
 // Client holds the connections to all HTTP sources.
 type Client struct {
 	config  driver.Config
 	flights singleflight.Group
-	// pool has a client for each TLS setting: those share connections.
-	pool *connpool.Pool[tlsconfig.Settings, *http.Client]
-	// long has room for the answers that are longer than shortAnswer, and parsing for those
-	// that are looked at.
-	long, parsing chan struct{}
+	pool    *connpool.Pool[tlsconfig.Settings, *http.Client]
+	// servers limits the requests in flight, by base URL.
+	servers *connpool.Pool[string, *semaphore.Weighted]
+	tokens  *recent.Map[string, *oauth2.Token]
+	tiers   []tier
+	parsing *semaphore.Weighted
 }
 
 // NewClient returns a Client without connections.
 func NewClient(config driver.Config) *Client {
 	return &Client{
 		config: config,
-		pool: connpool.New(config.Idle,
-			func(settings tlsconfig.Settings) (*http.Client, error) { return connectHTTP(settings, config.Dialer()) },
-			(*http.Client).CloseIdleConnections,
-		),
-		long: make(chan struct{}, longAnswers*config.Parsing), parsing: make(chan struct{}, config.Parsing),
+		pool: connpool.New(config.Idle, func(settings tlsconfig.Settings) (*http.Client, error) {
+			secure, err := settings.Config()
+			return &http.Client{CheckRedirect: checkRedirect, Transport: newTransport(secure, config, http.ProxyFromEnvironment)}, err
+		}, (*http.Client).CloseIdleConnections),
+		servers: connpool.New(config.Idle, func(string) (*semaphore.Weighted, error) {
+			return semaphore.NewWeighted(int64(config.MaxConnections)), nil
+		}, func(*semaphore.Weighted) {}),
+		tokens:  recent.New[string, *oauth2.Token](config.Idle),
+		tiers:   newTiers(int64(config.Parsing)),
+		parsing: semaphore.NewWeighted(int64(config.Parsing)),
 	}
 }
 
-// Get sends a request and decodes the response. An unsuccessful status is left to decode.
-func (c *Client) Get(ctx context.Context, r Request, decode func(Response) scaling.Outcome) (scaling.Outcome, error) {
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+// Close closes all connections. It is idempotent.
+func (c *Client) Close() {
+	c.pool.Close()
+	c.servers.Close()
+}
+
+// MaxResponseBytes returns the configured size limit.
+func (c *Client) MaxResponseBytes() int64 { return c.config.MaxResponseBytes }
+
+// Get sends a request and decodes the response, whatever its status.
+func (c *Client) Get(ctx context.Context, r Request, decode func(Response) scaling.Outcome) scaling.Outcome {
+	slots, release, err := c.servers.Acquire(r.Server.Value().Base)
+	if err != nil {
+		return scaling.Outcome{Err: err}
+	}
+	defer release()
+	var held permits
+	defer held.release()
+	queued, stop := context.WithTimeout(ctx, maxQueueTime)
+	defer stop()
+	if held.acquire(queued, slots) != nil {
+		return scaling.Outcome{Err: fmt.Errorf("all %d connections to the server are busy; speed up its queries or raise --source-max-connections", c.config.MaxConnections)}
+	}
+	sent, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
+	response, err := c.exchange(sent, r, &held)
+	switch {
+	case err != nil && sent.Err() != nil:
+		return scaling.Outcome{Err: failure.NoResponse(sent.Err())}
+	case err != nil:
+		return scaling.Outcome{Err: err}
+	case held.acquire(ctx, c.parsing) != nil:
+		return scaling.Outcome{Err: failure.NoResponse(ctx.Err())}
+	}
+	return decode(response)
+}
+
+func (c *Client) exchange(ctx context.Context, r Request, held *permits) (Response, error) {
 	server := r.Server.Value()
 	client, release, err := c.pool.Acquire(server.tls)
 	if err != nil {
-		return scaling.Outcome{}, err
+		return Response{}, err
 	}
 	defer release()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, server.Base+r.Path.Value(), http.NoBody)
 	if err != nil {
-		return scaling.Outcome{}, failure.Classifier{Address: server.Base, Unknown: "the URL is invalid"}.Wrap(err)
+		return Response{}, failure.New("the URL is invalid", err)
 	}
 	request.Header = server.Header()
-	response, err := client.Do(request)
-	switch {
-	case err != nil && ctx.Err() != nil:
-		return scaling.Outcome{}, failure.NoResponse(ctx.Err())
-	case err != nil:
-		return scaling.Outcome{}, unreached(err, server)
+	if err := c.authorize(ctx, client, server, request); err != nil {
+		return Response{}, err
 	}
-	defer func() { _ = response.Body.Close() }()
-	answer := Response{Status: response.StatusCode}
-	if to, err := response.Location(); err == nil && answer.Status < 400 {
-		answer.moved = cmp.Or(away(request.URL, to), "too often")
-	}
-	var leave func()
-	answer.Body, leave, err = c.readBody(ctx, response.Body)
-	defer leave()
-	switch {
-	case err != nil && ctx.Err() != nil:
-		return scaling.Outcome{}, failure.NoResponse(ctx.Err())
-	case !answer.OK(): // which says enough, be the body what it may
-	case err != nil:
-		return scaling.Outcome{}, fmt.Errorf("the response is incomplete: %w", failure.Classifier{Address: server.Base, Unknown: "invalid HTTP encoding"}.Wrap(err))
-	case len(answer.Body) > MaxResponse:
-		return scaling.Outcome{}, fmt.Errorf("the response is longer than %d bytes", MaxResponse)
-	}
-	parsed, err := enter(ctx, c.parsing)
+	raw, err := client.Do(request)
 	if err != nil {
-		return scaling.Outcome{}, err
+		return Response{}, classify(err, server)
 	}
-	defer parsed()
-	return decode(answer), nil
+	defer func() { _ = raw.Body.Close() }()
+	response := Response{Status: raw.StatusCode, redirected: raw.Request != nil && leavesOrigin(request.URL, raw.Request.URL)}
+	response.Body, err = c.readBody(ctx, http.MaxBytesReader(nil, raw.Body, c.config.MaxResponseBytes), r.Filter, held)
+	switch {
+	case err == nil, !response.OK() && ctx.Err() == nil: // the status is the better explanation
+		return response, nil
+	case errors.As(err, new(*http.MaxBytesError)):
+		return response, fmt.Errorf("the response is longer than %d bytes; raise --source-max-response-bytes", c.config.MaxResponseBytes)
+	case errors.Is(err, bufio.ErrTooLong):
+		return response, errors.New("the response has a line longer than 1 MiB; check url and format")
+	}
+	return response, fmt.Errorf("the response is incomplete: %w", failure.Classifier{Address: server.Base, Unknown: "invalid HTTP encoding"}.Wrap(err))
 }
 
-// body reads an answer, of which it returns MaxResponse and one more bytes at most. All but a
-// short one take room, until leave is called; leave is never nil.
-func (c *Client) readBody(ctx context.Context, from io.Reader) (body []byte, leave func(), err error) {
-	leave = func() {}
-	body, err = io.ReadAll(io.LimitReader(from, shortAnswer))
-	if err != nil || len(body) < shortAnswer {
-		return body, leave, err
-	}
-	if leave, err = enter(ctx, c.long); err != nil {
-		return body, leave, err
-	}
-	rest, err := io.ReadAll(io.LimitReader(from, MaxResponse+1-shortAnswer))
-	return append(body, rest...), leave, err
-}
-
-// enter waits for room; leave, which is never nil, makes it free again.
-func enter(ctx context.Context, room chan struct{}) (leave func(), err error) {
-	select {
-	case room <- struct{}{}:
-		return func() { <-room }, nil
-	case <-ctx.Done():
-		return func() {}, failure.NoResponse(context.Cause(ctx))
-	}
-}
-
-func connectHTTP(settings tlsconfig.Settings, dialer egress.Dialer) (*http.Client, error) {
-	config, err := settings.Config()
-	if err != nil {
-		return nil, err
-	}
-	return &http.Client{CheckRedirect: sameServer, Transport: newTransport(config, dialer, http.ProxyFromEnvironment)}, nil
-}
-
-// sameServer follows a redirect within one host only, and not out of TLS: the headers go
-// with it.
-func sameServer(request *http.Request, via []*http.Request) error {
-	if len(via) > maxRedirects || away(via[0].URL, request.URL) != "" {
+// checkRedirect keeps headers and request bodies, which hold credentials, on the original host.
+func checkRedirect(request *http.Request, via []*http.Request) error {
+	foreign := leavesOrigin(via[0].URL, request.URL)
+	if len(via) > maxRedirects || (foreign && request.Method != http.MethodGet) {
 		return http.ErrUseLastResponse
+	}
+	if foreign {
+		clear(request.Header)
 	}
 	return nil
 }
 
-// unreached is the error of a request that failed, without the URL, which the query's
-// name has, and which could have credentials.
-func unreached(err error, server Server) error {
+func leavesOrigin(from, to *url.URL) bool {
+	return !strings.EqualFold(to.Hostname(), from.Hostname()) || (from.Scheme == "https" && to.Scheme != "https")
+}
+
+// classify describes a failed request without its URL, which may hold credentials.
+func classify(err error, server Server) error {
 	var remote *net.OpError
 	if errors.As(err, &remote) && server.tls.Cert == "" {
 		// The type of an alert is not exported. 116 is certificate_required. Older servers

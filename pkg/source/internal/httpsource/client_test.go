@@ -15,6 +15,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/connpool"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/failure"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/tlsconfig"
 )
 
@@ -44,13 +45,13 @@ func TestParsingIsBounded(t *testing.T) {
 				at := unique.Make(Server{Base: fmt.Sprintf("http://host-%d", i)})
 				ctx, cancel := context.WithTimeout(t.Context(), 3500*time.Millisecond)
 				defer cancel()
-				_, err := clients.Get(ctx, Request{Server: at, Path: unique.Make("/"), Timeout: time.Minute}, func(Response) scaling.Outcome {
+				err := clients.Get(ctx, Request{Server: at, Path: unique.Make("/"), Timeout: time.Minute}, func(Response) scaling.Outcome {
 					worst.Store(max(worst.Load(), parsing.Add(1)))
 					time.Sleep(time.Second)
 					parsing.Add(-1)
 					return scaling.Outcome{}
-				})
-				if err != nil && err.Error() == "timed out waiting for a response" {
+				}).Err
+				if err != nil && err.Error() == failure.ErrTimeout.Error() {
 					late.Add(1)
 				} else if err != nil {
 					t.Error(err)
@@ -58,7 +59,7 @@ func TestParsingIsBounded(t *testing.T) {
 			})
 		}
 		reads.Wait()
-		clients.pool.Close()
+		clients.Close()
 		if worst.Load() != 2 || late.Load() != 2 { // two at a time begin at 0, 1, 2 and 3 s
 			t.Errorf("%d were looked at at a time and %d came too late, want 2 and 2", worst.Load(), late.Load())
 		}
@@ -73,20 +74,20 @@ func TestLongAnswersAreBounded(t *testing.T) {
 		clients := bounded(func(r *http.Request) *http.Response {
 			body := &hanging{Reader: strings.NewReader("short"), r: r}
 			if r.URL.Path == "/long" {
-				body.Reader, body.hangs, body.held = strings.NewReader(strings.Repeat("x", shortAnswer+1)), true, &held
+				body.Reader, body.hangs, body.held = strings.NewReader(strings.Repeat("x", smallBody+1)), true, &held
 			}
 			return &http.Response{StatusCode: http.StatusOK, Body: body}
 		})
 		get := func(path string) error {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()
-			_, err := clients.Get(ctx, Request{Server: unique.Make(Server{Base: "http://host"}), Path: unique.Make(path), Timeout: time.Minute}, func(Response) scaling.Outcome { return scaling.Outcome{} })
+			err := clients.Get(ctx, Request{Server: unique.Make(Server{Base: "http://host"}), Path: unique.Make(path), Timeout: time.Minute}, func(Response) scaling.Outcome { return scaling.Outcome{} }).Err
 			return err
 		}
 		var reads sync.WaitGroup
 		for range 20 {
 			reads.Go(func() {
-				if err := get("/long"); err == nil || err.Error() != "timed out waiting for a response" {
+				if err := get("/long"); err == nil || err.Error() != failure.ErrTimeout.Error() {
 					t.Errorf("got %v from a server that hangs", err)
 				}
 			})
@@ -99,7 +100,7 @@ func TestLongAnswersAreBounded(t *testing.T) {
 			t.Errorf("a short answer: %v", err)
 		}
 		reads.Wait()
-		clients.pool.Close()
+		clients.Close()
 	})
 }
 
@@ -122,3 +123,42 @@ func (h *hanging) Read(into []byte) (int, error) {
 }
 
 func (h *hanging) Close() error { return nil }
+
+func TestTimeoutStartsWhenTheRequestIsSent(t *testing.T) {
+	for _, tt := range []struct {
+		name             string
+		queries, want    int32
+		latency, timeout time.Duration
+	}{
+		{"slow source", 1, 1, 4 * time.Second, 10 * time.Second},
+		{"many queries", 100, 100, 500 * time.Millisecond, 600 * time.Millisecond},
+		{"queue limit", 100, 64, 6 * time.Second, 7 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			client := bounded(func(r *http.Request) *http.Response {
+				time.Sleep(tt.latency)
+				if r.Context().Err() != nil {
+					t.Errorf("%s: the request timed out", tt.name)
+				}
+				return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}
+			})
+			defer client.Close()
+			request := Request{Server: unique.Make(Server{Base: "http://host"}), Path: unique.Make("/"), Timeout: tt.timeout}
+			ctx, cancel := context.WithTimeout(t.Context(), request.Budget())
+			defer cancel()
+			var served atomic.Int32
+			var reads sync.WaitGroup
+			for range tt.queries {
+				reads.Go(func() {
+					got := client.Get(ctx, request, func(Response) scaling.Outcome { served.Add(1); return scaling.Outcome{} })
+					if got.Err != nil && !strings.Contains(got.Err.Error(), "--source-max-connections") {
+						t.Errorf("%s: %v", tt.name, got.Err)
+					}
+				})
+			}
+			if reads.Wait(); served.Load() != tt.want {
+				t.Errorf("%s: %d served, want %d", tt.name, served.Load(), tt.want)
+			}
+		})
+	}
+}

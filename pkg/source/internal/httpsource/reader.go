@@ -4,6 +4,7 @@ package httpsource
 
 import (
 	"context"
+	"io"
 	"time"
 	"unique"
 
@@ -18,9 +19,9 @@ import (
 // and its outcome.
 type Query interface {
 	scaling.Query
-	Request() Request
-	// Decode turns a response of any status into an outcome, without quoting its text.
-	Decode(Response) scaling.Outcome
+	// ReadTimeout bounds Fetch.
+	ReadTimeout() time.Duration
+	Fetch(context.Context, *Client) scaling.Outcome
 }
 
 // Request is a GET request. The handles keep credentials out of formatted output.
@@ -29,7 +30,17 @@ type Request struct {
 	// Path includes the query string.
 	Path    unique.Handle[string]
 	Timeout time.Duration
+	// Filter may be nil.
+	Filter Filter
 }
+
+// Filter streams a large body and keeps only the part that is needed.
+type Filter interface {
+	Reduce(body io.Reader) ([]byte, error)
+}
+
+// Budget is the time that a request may take, including the wait for a connection.
+func (r Request) Budget() time.Duration { return maxQueueTime + r.Timeout }
 
 // Register adds a trigger type whose queries the client reads.
 func Register[Q Query](r *driver.Registry, c *Client, t driver.Type) {
@@ -40,7 +51,11 @@ func Register[Q Query](r *driver.Registry, c *Client, t driver.Type) {
 		results := make([]<-chan singleflight.Result, len(queries))
 		for i, q := range queries {
 			// Other callers may join the request, so it outlives this one.
-			results[i] = c.flights.DoChan(q.Server(), func() (any, error) { return c.Get(context.WithoutCancel(ctx), q.Request(), q.Decode) })
+			results[i] = c.flights.DoChan(q.Server(), func() (any, error) {
+				ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), q.ReadTimeout())
+				defer cancel()
+				return q.Fetch(ctx, c), nil
+			})
 		}
 		outcomes := make([]scaling.Outcome, len(queries))
 		for i, result := range results {
@@ -48,7 +63,7 @@ func Register[Q Query](r *driver.Registry, c *Client, t driver.Type) {
 		}
 		return outcomes, nil
 	}, t)
-	r.OnClose(c.pool.Close)
+	r.OnClose(c.Close)
 }
 
 // await prefers a finished result to an expired context.

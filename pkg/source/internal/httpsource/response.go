@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/bits"
 	"net/http"
-	"net/url"
 	"strings"
 )
 
@@ -15,8 +14,8 @@ import (
 type Response struct {
 	Status int
 	Body   []byte
-	// moved describes a redirect that was not followed.
-	moved string
+	// redirected is set if a redirect dropped the credentials.
+	redirected bool
 }
 
 // OK reports whether the status is 2xx.
@@ -26,10 +25,18 @@ func (a Response) OK() bool { return a.Status >= 200 && a.Status <= 299 }
 func (a Response) StatusError(reason error) error {
 	status := strings.TrimSpace(fmt.Sprintf("%d %s", a.Status, http.StatusText(a.Status)))
 	switch {
-	case a.moved != "":
-		return fmt.Errorf("%s: redirected %s, which is not followed", status, a.moved)
 	case reason != nil:
 		return fmt.Errorf("%s: %w", status, reason)
+	case a.redirected:
+		status += " after a redirect to another host or to HTTP, which drops credentials; use the final URL"
+	case a.Status == http.StatusUnauthorized, a.Status == http.StatusForbidden:
+		status += "; check authModes and the credentials in the metadata or TriggerAuthentication"
+	case a.Status == http.StatusNotFound:
+		status += "; check the URL's path"
+	case a.Status == http.StatusTooManyRequests:
+		status += "; raise the trigger's interval or the server's rate limit"
+	case a.Status/100 == 3 && a.Status != http.StatusNotModified:
+		status += "; more than 10 redirects, or one without a location"
 	}
 	return errors.New(status)
 }
@@ -53,16 +60,4 @@ func RoundedSize(length int) string {
 		return fmt.Sprintf("up to %d bytes", most)
 	}
 	return fmt.Sprintf("up to %d KiB", most>>10)
-}
-
-// away says how a redirect leads to where the credentials, which go with it, must not go;
-// empty if it does not.
-func away(from, to *url.URL) string {
-	switch {
-	case !strings.EqualFold(to.Hostname(), from.Hostname()):
-		return "to another host"
-	case from.Scheme == "https" && to.Scheme != "https":
-		return "from HTTPS to HTTP"
-	}
-	return ""
 }

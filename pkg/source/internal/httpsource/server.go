@@ -1,6 +1,7 @@
 package httpsource
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -20,8 +21,9 @@ type Server struct {
 	// Headers holds one "Name: value" per line, sorted, so that Server is comparable.
 	Headers string
 	// ID is Base with a fingerprint of the other fields.
-	ID  string
-	tls tlsconfig.Settings
+	ID    string
+	tls   tlsconfig.Settings
+	oauth oauthClient
 }
 
 var (
@@ -36,13 +38,14 @@ func ServerKeys() []metadata.Key {
 	return []metadata.Key{
 		customHeadersKey, authModesKey, bearerTokenKey, httpUsernameKey, httpPasswordKey,
 		customAuthHeaderKey, customAuthValueKey, tlsconfig.CAKey, tlsconfig.CertKey, tlsconfig.KeyKey, tlsconfig.InsecureKey,
+		tokenURIKey, clientIDKey, clientSecretKey, scopesKey, endpointParamsKey,
 	}
 }
 
 // ParseServer reads the address and the keys of ServerKeys.
 func ParseServer(m *metadata.Map, address metadata.Key) unique.Handle[Server] {
 	base := ParseURL(m, address, false)
-	modes := parseAuthModes(m, authModesKey, bearerMode, basicMode, customMode, tlsMode)
+	modes := parseAuthModes(m, authModesKey, bearerMode, basicMode, customMode, oauthMode, tlsMode)
 	header := parseHeaders(m)
 	authenticateByURL(base, header)
 	authenticate(m, modes, header)
@@ -53,7 +56,10 @@ func ParseServer(m *metadata.Map, address metadata.Key) unique.Handle[Server] {
 		trust.Insecure = false
 	}
 	s := Server{Base: strings.TrimRight(base.String(), "/"), Headers: lines(header), tls: trust}
-	s.ID = s.Base + "#" + driver.Fingerprint(s.Headers, s.tls.Fingerprint())
+	if slices.Contains(modes, authOAuth) {
+		s.oauth = parseOAuth(m)
+	}
+	s.ID = s.Base + "#" + driver.Fingerprint(s.Headers, s.tls.Fingerprint(), fmt.Sprintf("%q", s.oauth))
 	return unique.Make(s)
 }
 
@@ -127,8 +133,8 @@ func parseTLS(m *metadata.Map, modes []string, scheme string) tlsconfig.Settings
 	if slices.Contains(modes, authTLS) {
 		t.Cert, t.Key = required(m, tlsconfig.CertKey, authTLS), required(m, tlsconfig.KeyKey, authTLS)
 	}
-	if scheme == "https" && m.Has(metadata.Key{Name: "unsafeSsl"}) && !m.Has(tlsconfig.InsecureKey) {
-		m.Warn("unsafeSsl: applies to the connection from KEDA to Dashpot; for the connection to the source set source.unsafeSsl")
+	if scheme == "https" {
+		tlsconfig.WarnMisplaced(m)
 	}
 	if (t.Cert == "") != (t.Key == "") { // which is reported
 		return t

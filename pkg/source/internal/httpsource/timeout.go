@@ -7,19 +7,21 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/metadata"
 )
 
+// maxTimeout equals the longest interval of a trigger.
+const maxTimeout = 5 * time.Minute
+
 // TimeoutKey is read by ParseTimeout.
 var TimeoutKey = metadata.Key{
 	Name: "timeout", Format: "a duration such as 2s, or a whole number of milliseconds",
-	Meaning: "How long a request may take, 3s at most, which is also the default.",
+	Meaning: "Request timeout, up to 5m. Defaults to --source-timeout (3s).",
 }
 
 // ParseTimeout reads TimeoutKey. As in KEDA, a bare number is milliseconds and 0 is the
 // default.
 func (c *Client) ParseTimeout(m *metadata.Map) time.Duration {
-	longest := c.config.Timeout
 	text := m.Text(TimeoutKey)
 	if text == "" {
-		return longest
+		return c.config.Timeout
 	}
 	timeout, err := time.ParseDuration(text)
 	if err != nil {
@@ -33,10 +35,11 @@ func (c *Client) ParseTimeout(m *metadata.Map) time.Duration {
 	switch {
 	case err != nil || timeout < 0:
 		m.Problem(TimeoutKey, "")
-	case timeout > longest:
-		m.Warn("timeout: %s is longer than any read may take; %v is what counts", text, longest)
+	case timeout > maxTimeout:
+		m.Warn("timeout: %s exceeds the limit; using %v", text, maxTimeout)
+		return maxTimeout
 	case timeout > 0:
 		return timeout
 	}
-	return longest
+	return c.config.Timeout
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/egress"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 )
 
 // transport connects directly or through the environment's proxy. The egress rules apply to
@@ -19,12 +20,14 @@ type transport struct {
 }
 
 // newTransport uses HTTP/1.1, so a slow request never delays another on the same connection.
-func newTransport(config *tls.Config, dialer egress.Dialer, proxy func(*http.Request) (*url.URL, error)) transport {
+func newTransport(secure *tls.Config, config driver.Config, proxy func(*http.Request) (*url.URL, error)) transport {
+	// A dial outlives its request, and serves triggers with different timeouts.
+	dialer := config.Dialer()
+	dialer.Timeout = max(dialer.Timeout, 10*time.Second)
 	direct := &http.Transport{
-		TLSClientConfig: config,
-		// A dial outlives its request, and counts.
-		DialContext: dialer.DialContext, TLSHandshakeTimeout: dialer.Timeout,
-		MaxConnsPerHost: MaxInFlight, MaxIdleConnsPerHost: MaxInFlight,
+		TLSClientConfig: secure,
+		DialContext:     dialer.DialContext, TLSHandshakeTimeout: dialer.Timeout,
+		MaxConnsPerHost: config.MaxConnections, MaxIdleConnsPerHost: config.MaxConnections,
 		IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: maxHeaders,
 	}
 	proxied := direct.Clone()

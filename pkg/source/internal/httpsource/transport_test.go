@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/egress"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/sourcetest"
 )
 
@@ -18,7 +19,7 @@ import (
 // of no other.
 func TestProxiesShareNoLimit(t *testing.T) {
 	slow, fast := sourcetest.Serve(t, sourcetest.Respond(200, "")), sourcetest.Serve(t, sourcetest.Respond(200, ""))
-	hanging, release := make(chan struct{}, MaxInFlight), make(chan struct{})
+	hanging, release := make(chan struct{}, driver.DefaultMaxConnections), make(chan struct{})
 	proxy := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if "http://"+r.Host == slow {
 			hanging <- struct{}{}
@@ -31,7 +32,7 @@ func TestProxiesShareNoLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := http.Client{Transport: newTransport(nil, sourcetest.Config().Dialer(), func(*http.Request) (*url.URL, error) { return at, nil })}
+	client := http.Client{Transport: newTransport(nil, sourcetest.Config(), func(*http.Request) (*url.URL, error) { return at, nil })}
 	get := func(client http.Client, target string) error {
 		response, err := client.Get(target)
 		if err == nil {
@@ -39,14 +40,14 @@ func TestProxiesShareNoLimit(t *testing.T) {
 		}
 		return err
 	}
-	for range MaxInFlight {
+	for range driver.DefaultMaxConnections {
 		go func() { _ = get(client, slow) }()
 		<-hanging
 	}
 	patient := client
 	patient.Timeout = time.Minute // those that hang have none, and outlast it
 	if err := get(patient, fast); err != nil {
-		t.Errorf("while %d requests hang at another server: %v", MaxInFlight, err)
+		t.Errorf("while %d requests hang at another server: %v", driver.DefaultMaxConnections, err)
 	}
 }
 
@@ -54,7 +55,7 @@ func TestRulesApplyToTheTargetAndNotTheProxy(t *testing.T) {
 	var proxied atomic.Int32
 	proxy, _ := url.Parse(sourcetest.Serve(t, func(http.ResponseWriter, *http.Request) { proxied.Add(1) }))
 	rules, _ := egress.Parse([]string{"localhost"}, nil)
-	client := http.Client{Transport: newTransport(nil, egress.Dialer{Rules: rules}, http.ProxyURL(proxy))}
+	client := http.Client{Transport: newTransport(nil, driver.Config{Addresses: rules}, http.ProxyURL(proxy))}
 	defer client.CloseIdleConnections()
 	server := sourcetest.Serve(t, sourcetest.Respond(200, ""))
 	for address, denied := range map[string]bool{server: true, strings.Replace(server, "127.0.0.1", "localhost", 1): false} {

@@ -11,16 +11,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/httpsource"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/sourcetest"
 )
 
-// 128 KiB of gzip that are 128 MiB of zeros is read to the
+// A gzip stream of 32 MiB of zeros is read to the
 // limit of an answer, and no further.
 func TestDecompressionBomb(t *testing.T) {
 	var bomb bytes.Buffer
 	packer := gzip.NewWriter(&bomb)
-	if _, err := io.CopyN(packer, zeros{}, 16<<20); err != nil {
+	if _, err := io.CopyN(packer, zeros{}, 32<<20); err != nil {
 		t.Fatal(err)
 	}
 	if err := packer.Close(); err != nil {
@@ -36,10 +37,10 @@ func TestDecompressionBomb(t *testing.T) {
 	t.Cleanup(server.Close)
 	before := sourcetest.Allocated()
 	got := sourcetest.ReadTrigger(t, newTable(t), "metrics-api", values{"url": server.URL, "valueLocation": "jobs", "targetValue": "5"})
-	if got.Err == nil || !strings.Contains(got.Err.Error(), "the response is longer than 1048576 bytes") {
+	if got.Err == nil || !strings.Contains(got.Err.Error(), "the response is longer than 2097152 bytes") {
 		t.Errorf("got %v, want it too long", got)
 	}
-	if grown := sourcetest.Allocated() - before; grown > 12<<20 {
+	if grown := sourcetest.Allocated() - before; grown > 24<<20 {
 		t.Errorf("%d MiB were allocated", grown>>20)
 	}
 }
@@ -58,14 +59,14 @@ func laughs(lines int) string {
 	return text.String()
 }
 
-// Ten lines that stand for ten thousand million words are no answer.
+// Ten lines that stand for ten thousand million words are not expanded.
 func TestYAMLBomb(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, laughs(10)) }))
 	t.Cleanup(server.Close)
 	before := sourcetest.Allocated()
 	got := sourcetest.ReadTrigger(t, newTable(t), "metrics-api", values{"url": server.URL, "format": "yaml", "valueLocation": "a0", "targetValue": "5"})
-	if got.Err == nil || !strings.Contains(got.Err.Error(), "YAML") {
-		t.Errorf("got %v, want an answer that is no YAML", got)
+	if got.Err == nil || !strings.Contains(got.Err.Error(), "points to a list") {
+		t.Errorf("got %v, want a list", got)
 	}
 	if grown := sourcetest.Allocated() - before; grown > 256<<20 {
 		t.Errorf("%d MiB were allocated", grown>>20)
@@ -75,7 +76,7 @@ func TestYAMLBomb(t *testing.T) {
 // An answer that only opens, in each of the formats.
 func TestNestingBomb(t *testing.T) {
 	for format, opening := range map[string]string{formatJSON: "[", formatYAML: "[", formatXML: "<a>", formatPrometheus: "{"} {
-		body := strings.Repeat(opening, maxTree/len(opening))
+		body := strings.Repeat(opening, (128<<10)/len(opening))
 		got, err := find(format, httpsource.Response{Status: http.StatusOK, Body: []byte(body)}, "a")
 		if err == nil {
 			t.Errorf("%s: got %v, want an error", format, got)
@@ -110,4 +111,39 @@ func TestManyLabels(t *testing.T) {
 			t.Errorf("%d labels: %s, want %s", labels, got, want)
 		}
 	}
+}
+
+func TestReadsLargeResponses(t *testing.T) {
+	table := &driver.Registry{}
+	defer table.Close()
+	Register(table, httpsource.NewClient(sourcetest.Config()), nil)
+	padding := strings.Repeat("x", 1200)
+	for format, body := range map[string]string{
+		formatPrometheus: strings.Repeat(`other{a="`+padding+"\"} 1\n", 10_000) + "# TYPE tasks gauge\ntasks_done 1\ntasks 12\n",
+		formatJSON:       "{" + strings.Repeat(`"a":"`+padding+`",`, 1000) + `"tasks":12}`,
+		formatYAML:       "a:\n" + strings.Repeat("- "+padding+"\n", 1000) + "tasks: 12",
+	} {
+		data := []byte(body)
+		address := sourcetest.Serve(t, func(w http.ResponseWriter, _ *http.Request) { w.Write(data) })
+		before := sourcetest.Allocated()
+		sourcetest.WantValue(t, table, sourcetest.Query(t, table, "metrics-api", api(values{"url": address, "format": format})), 12)
+		if grown := sourcetest.Allocated() - before; format == formatPrometheus && grown > 2<<20 {
+			t.Errorf("the page was not streamed: %d bytes allocated", grown)
+		}
+	}
+}
+
+func FuzzFilterKeepsTheValue(f *testing.F) {
+	f.Add("# TYPE a gauge\na{b=\"cc\"} 1\r\na{b=\"c\"} 2\na{b=\"c\",d=\"\"} 3", `a{b="c"}`)
+	f.Add(`{"a.b",c="\""} 1`, `{"a.b",c="\""}`)
+	f.Fuzz(func(t *testing.T, page, location string) {
+		want, err := findSeries([]byte(page), location)
+		if err != nil {
+			return
+		}
+		reduced, _ := seriesFilter(location).Reduce(strings.NewReader(page))
+		if got, err := findSeries(reduced, location); fmt.Sprint(got) != fmt.Sprint(want) {
+			t.Errorf("got %v, %v, want %v", got, err, want)
+		}
+	})
 }

@@ -3,6 +3,8 @@
 package metricsapi
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -39,17 +41,17 @@ var (
 	targetValueKey           = driver.RequiredTargetKey("targetValue", "value")
 	activationTargetValueKey = driver.ActivationKey("activationTargetValue")
 	aggregateKey             = metadata.Key{
-		Name: "aggregateFromKubeServiceEndpoints", Kind: metadata.Flag, Default: "false", Format: "false",
-		Meaning: "Whether to ask each endpoint of a Service. Dashpot does not: it asks url.",
+		Name: "aggregateFromKubeServiceEndpoints", Kind: metadata.Flag, Default: "false",
+		Meaning: "Query each ready endpoint of the Service in url, whose host must start with service.namespace.",
 	}
 	aggregationTypeKey = metadata.Key{
 		Name: "aggregationType", Choices: []string{"average", "sum", "max", "min"}, Default: "average",
-		Meaning: "How KEDA combines endpoints. Not used.",
+		Meaning: "How to combine the values of the endpoints.",
 	}
 )
 
 // Register adds the trigger type.
-func Register(r *driver.Registry, client *httpsource.Client) {
+func Register(r *driver.Registry, client *httpsource.Client, endpoints Endpoints) {
 	httpsource.Register[apiQuery](r, client, driver.Type{
 		Name: "metrics-api",
 		Keys: append([]metadata.Key{
@@ -57,8 +59,7 @@ func Register(r *driver.Registry, client *httpsource.Client) {
 		}, append(httpsource.APIKeys(), aggregateKey, aggregationTypeKey)...),
 		Interval: metricsAPIInterval,
 		Parse: func(m *metadata.Map) (scaling.Trigger, string) {
-			refuseAggregation(m)
-			query := parseAPIQuery(m, client)
+			query := parseAPIQuery(m, client, endpoints)
 			return scaling.Trigger{
 				Costly:     true,
 				Target:     driver.Target(m, targetValueKey),
@@ -69,19 +70,13 @@ func Register(r *driver.Registry, client *httpsource.Client) {
 	})
 }
 
-// refuseAggregation: an average over endpoints is not what one of them says.
-func refuseAggregation(m *metadata.Map) {
-	if m.Flag(aggregateKey) {
-		m.Problem(aggregateKey, "Dashpot does not ask the endpoints of a Service one by one; let Prometheus collect them and take the trigger prometheus")
-		return
-	}
-	driver.WarnUnused(m, "aggregateFromKubeServiceEndpoints is not true", aggregationTypeKey)
-}
-
 type apiQuery struct {
 	request          httpsource.Request
 	format, location string
-	name, id         string
+	// service is nil unless endpoints are aggregated.
+	service  *service
+	maxBytes int64
+	name, id string
 }
 
 // Server is distinct per query, so that a slow query delays no other.
@@ -91,8 +86,16 @@ func (q apiQuery) Server() string { return q.id }
 // Of parameters it has a mark that tells them apart.
 func (q apiQuery) String() string { return q.name }
 
-// Request implements httpsource.Query.
-func (q apiQuery) Request() httpsource.Request { return q.request }
+// ReadTimeout is the time that a read may take.
+func (q apiQuery) ReadTimeout() time.Duration { return q.request.Budget() }
+
+// Fetch implements httpsource.Query.
+func (q apiQuery) Fetch(ctx context.Context, client *httpsource.Client) scaling.Outcome {
+	if q.service != nil {
+		return q.aggregate(ctx, client)
+	}
+	return client.Get(ctx, q.request, q.decode)
+}
 
 const (
 	// maxLocation is the longest valueLocation in bytes.
@@ -130,34 +133,66 @@ func checkLocation(format, location string) error {
 }
 
 // parseAPIQuery reads all but the thresholds.
-func parseAPIQuery(m *metadata.Map, client *httpsource.Client) apiQuery {
+func parseAPIQuery(m *metadata.Map, client *httpsource.Client, endpoints Endpoints) apiQuery {
 	address := httpsource.ParseURL(m, apiURLKey, true)
 	format, location := m.Text(formatKey), m.Text(valueLocationKey)
 	if err := checkLocation(format, location); err != nil {
 		m.Problem(valueLocationKey, err.Error())
 	}
+	service := parseService(m, address, endpoints)
 	shown, mark := address.EscapedPath(), ""
 	if address.RawQuery != "" {
 		mark = "?#" + driver.Mark(address.RawQuery)
 	}
 	request := httpsource.Request{Server: httpsource.ParseAPIServer(m, address), Timeout: client.ParseTimeout(m)}
 	request.Path = unique.Make(address.RequestURI())
+	if format == formatPrometheus {
+		request.Filter = seriesFilter(location)
+		if s, err := parseSelector(location); err == nil && s.inexact {
+			m.Warn("valueLocation: !=, =~ and !~ are treated as =, as in KEDA")
+		}
+	}
+	if service != nil {
+		shown += " (" + service.aggregation + " of endpoints)"
+	}
 	server := request.Server.Value()
 	return apiQuery{
-		request: request, format: format, location: location,
+		request: request, format: format, location: location, service: service, maxBytes: client.MaxResponseBytes(),
 		name: "metrics-api " + failure.OneLine(location) + " at " + server.Base + shown + mark,
 		id:   fmt.Sprintf("metrics-api %s %s %s %s %v", format, location, shown, server.ID, request.Timeout),
 	}
 }
 
-// Decode implements httpsource.Query. As in KEDA, only status 200 is a success.
-func (q apiQuery) Decode(a httpsource.Response) scaling.Outcome {
+// decode accepts only status 200, as KEDA does.
+func (q apiQuery) decode(a httpsource.Response) scaling.Outcome {
 	if a.Status != http.StatusOK {
 		return scaling.Outcome{Err: a.StatusError(nil)}
+	}
+	if q.tooComplex(a.Body) {
+		return scaling.Outcome{Err: errors.New("the response has too many elements for this format and valueLocation; raise --source-max-response-bytes")}
 	}
 	value, err := find(q.format, a, q.location)
 	if err != nil {
 		return scaling.Outcome{Err: err}
 	}
 	return numberIn(value)
+}
+
+// tooComplex bounds the memory of parsers that allocate per element. It estimates the number
+// of elements from the punctuation. A plain GJSON path allocates nothing.
+func (q apiQuery) tooComplex(body []byte) bool {
+	var bytesPerElement int64
+	switch {
+	case q.format == formatXML, q.format == formatYAML:
+		bytesPerElement = 400
+	case q.format == formatJSON && strings.ContainsAny(q.location, "@#"):
+		bytesPerElement = 50
+	default:
+		return false
+	}
+	elements := len(body) / 16
+	for _, c := range []byte(",:-?[{<=") {
+		elements += bytes.Count(body, []byte{c})
+	}
+	return int64(elements)*bytesPerElement > q.maxBytes
 }

@@ -1,6 +1,7 @@
 package metricsapi
 
 import (
+	"context"
 	"maps"
 	"net/http"
 	"strings"
@@ -105,7 +106,7 @@ func TestMetricsAPIRequests(t *testing.T) {
 func TestMetricsAPIProblems(t *testing.T) {
 	const modes = "must be one or more of apiKey, basic, bearer, tls, separated by commas, but not bearer and basic together"
 	const legalURL = "must be a URL such as http://shop:8080/stats?queue=jobs"
-	const number = "must be a number from 0.001 to 10000000000"
+	const number = "must be a number from 0.001 to 9000000000000"
 	const location = "must be a GJSON path such as queues.0.length for json, a path such as queues.0.length for yaml and xml, " +
 		"or a selector such as jobs{queue=\"a\"} for prometheus"
 	const aSelector = ` (expected a metric name with optional labels, such as jobs{queue="a"})`
@@ -128,16 +129,15 @@ func TestMetricsAPIProblems(t *testing.T) {
 		{values{"valueLocation": "@dig:n"}, `valueLocation "@dig:n": ` + location + grows, ""},
 		{values{"valueLocation": `list|@flatten:{"deep":true}|0`}, `valueLocation "list|@flatten:{\"deep\":true}|0": ` + location + grows, ""},
 		{values{"valueLocation": "@ugly|@ugly|@ugly|@ugly|n"}, `valueLocation "@ugly|@ugly|@ugly|@ugly|n": ` + location + " (it has 4 modifiers, which begin with @; at most 3 are allowed)", ""},
-		{values{"valueLocation": `jobs{queue!="a"}`, "format": "prometheus"}, `valueLocation "jobs{queue!=\"a\"}": ` + location + aSelector, ""},
+		{values{"valueLocation": `jobs{queue<"a"}`, "format": "prometheus"}, `valueLocation "jobs{queue<\"a\"}": ` + location + aSelector, ""},
 		{values{"format": "toml"}, `format "toml": must be one of json, xml, yaml, prometheus`, ""},
 		{values{"targetValue": "0"}, `targetValue "0": ` + number, ""},
 		{values{"targetValue": "-"}, "targetValue is missing: " + number, ""},
 		{values{"targetValue": "384M"}, `targetValue "384M": ` + number + " (unit suffixes are not supported; write 384000000)", ""},
-		{values{"activationTargetValue": "-1"}, `activationTargetValue "-1": must be a number of at least 0`, ""},
+		{values{"activationTargetValue": "-1"}, "", ""},
 		{
 			values{"aggregateFromKubeServiceEndpoints": "true"},
-			`aggregateFromKubeServiceEndpoints "true": must be false (Dashpot does not ask the endpoints of a Service one by one; ` +
-				"let Prometheus collect them and take the trigger prometheus)", "",
+			"aggregateFromKubeServiceEndpoints: Dashpot has no Kubernetes connection to list endpoints", "",
 		},
 		{values{"aggregateFromKubeServiceEndpoints": "false"}, "", ""},
 		{values{"aggregationType": "sum"}, "", "aggregationType: not used: aggregateFromKubeServiceEndpoints is not true"},
@@ -205,7 +205,7 @@ func TestMetricsAPIRefusals(t *testing.T) {
 	}{
 		{"a fault", sourcetest.Respond(http.StatusServiceUnavailable, `{"tasks":5}`), nil, "503 Service Unavailable"},
 		{"accepted", sourcetest.Respond(http.StatusAccepted, `{"tasks":5}`), nil, "202 Accepted"},
-		{"too long", sourcetest.Respond(http.StatusOK, `{"tasks":5}`+strings.Repeat(" ", httpsource.MaxResponse)), nil, "the response is longer than 1048576 bytes"},
+		{"too long", sourcetest.Respond(http.StatusOK, `{"tasks":5}`+strings.Repeat(" ", 2<<20)), nil, "the response is longer than 2097152 bytes; raise --source-max-response-bytes"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -227,8 +227,30 @@ func newTable(tb testing.TB) *driver.Registry {
 func tableWithTimeout(tb testing.TB, timeout time.Duration) *driver.Registry {
 	tb.Helper()
 	table, config := &driver.Registry{}, sourcetest.Config()
-	config.Timeout = timeout
-	Register(table, httpsource.NewClient(config))
+	config.Timeout, config.MaxResponseBytes = timeout, 2<<20
+	Register(table, httpsource.NewClient(config), nil)
 	tb.Cleanup(table.Close)
 	return table
+}
+
+func TestAggregatesEndpoints(t *testing.T) {
+	var hosts []string
+	for _, body := range []string{`{"tasks":2}`, `{"tasks":10}`, "starting"} {
+		hosts = append(hosts, strings.TrimPrefix(sourcetest.Serve(t, sourcetest.Respond(200, body)), "http://"))
+	}
+	table := &driver.Registry{}
+	defer table.Close()
+	Register(table, httpsource.NewClient(sourcetest.Config()), func(_ context.Context, namespace, name, port string) ([]string, error) {
+		return map[string][]string{"shop/api:8080": hosts, "shop/down:": hosts[2:]}[namespace+"/"+name+":"+port], nil
+	})
+	of := func(host, aggregation string) scaling.Query {
+		return sourcetest.Query(t, table, "metrics-api", api(values{"url": "http://" + host, aggregateKey.Name: "true", "aggregationType": aggregation}))
+	}
+	for aggregation, want := range map[string]float64{"": 6, "sum": 12, "min": 2, "max": 10} {
+		if got := sourcetest.Read(t, table, of("api.shop.invalid:8080", aggregation)); got.Value != want || !strings.Contains(got.Note, "some endpoints failed") {
+			t.Errorf("%s: got %+v, want %v with a note", aggregation, got, want)
+		}
+	}
+	sourcetest.WantStableError(t, table, of("down.shop.invalid", ""), "all endpoints failed: not JSON")
+	sourcetest.WantStableError(t, table, of("none.shop.invalid", ""), "no ready endpoints")
 }

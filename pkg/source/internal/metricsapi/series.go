@@ -1,9 +1,12 @@
 package metricsapi
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,12 +19,13 @@ import (
 type selector struct {
 	metric string
 	labels map[string]string
+	// inexact is set if an operator other than = was used.
+	inexact bool
 }
 
 var errSelector = errors.New(`expected a metric name with optional labels, such as jobs{queue="a"}`)
 
-// parseSelector reads a selector as PromQL has them, but for other comparisons than =,
-// which KEDA takes for =.
+// parseSelector parses a PromQL selector. Like KEDA, it treats every operator as =.
 func parseSelector(text string) (*selector, error) {
 	s := &selector{labels: map[string]string{}}
 	name, rest, braces := strings.Cut(strings.TrimSpace(text), "{")
@@ -51,6 +55,12 @@ func (s *selector) matcher(text string) (rest string, closed, ok bool) {
 	label, isQuoted, rest, ok := word(text)
 	if !ok {
 		return "", false, false
+	}
+	for _, operator := range []string{"!=", "=~", "!~"} {
+		if value, found := strings.CutPrefix(rest, operator); found {
+			rest, s.inexact = "="+value, true
+			break
+		}
 	}
 	if value, equal := strings.CutPrefix(rest, "="); equal {
 		var quoted bool
@@ -144,13 +154,16 @@ func labelsOf(line []byte) (count int) {
 	return count
 }
 
-// findSeries is the value of the one series that a selector finds in an exposition. KEDA
-// takes the first of several.
+// findSeries returns the value of the first matching series, as KEDA does.
 func findSeries(body []byte, location string) (any, error) {
 	s, err := parseSelector(location)
 	if err != nil {
 		return nil, err
 	}
+	return s.find(body)
+}
+
+func (s *selector) find(body []byte) (any, error) {
 	text := bytes.ReplaceAll(body, []byte("\r\n"), []byte("\n"))
 	if len(text) > 0 && !bytes.HasSuffix(text, []byte("\n")) {
 		text = append(text, '\n')
@@ -173,7 +186,8 @@ func findSeries(body []byte, location string) (any, error) {
 	case len(found) == 0:
 		return nil, errAbsent
 	case len(found) > 1:
-		return nil, errors.New("several series at valueLocation, where one number is needed; name labels of one")
+		value, err := number64(found[0])
+		return firstOfSeveral{value}, err
 	}
 	return number64(found[0])
 }
@@ -203,4 +217,38 @@ func number64(metric *dto.Metric) (any, error) {
 		return metric.GetGauge().GetValue(), nil
 	}
 	return nil, errors.New("the series is a histogram or summary; select a gauge, counter or untyped metric")
+}
+
+// firstOfSeveral is the value of an ambiguous selector.
+type firstOfSeveral struct{ value any }
+
+// seriesFilter is a selector that reduces a metrics page.
+type seriesFilter string
+
+// Reduce keeps the first two lines that match the selector or fail to parse. Only lines that
+// mention the metric are parsed.
+func (f seriesFilter) Reduce(body io.Reader) ([]byte, error) {
+	s, err := parseSelector(string(f))
+	if err != nil {
+		return nil, err
+	}
+	needles := [][]byte{[]byte(s.metric)}
+	for _, value := range s.labels {
+		if !strings.ContainsAny(value, "\\\"\n") { // otherwise it is escaped on the page
+			needles = append(needles, []byte(value))
+		}
+	}
+	var kept [][]byte
+	lines := bufio.NewScanner(body)
+	lines.Buffer(nil, 1<<20)
+	for lines.Scan() {
+		line := lines.Bytes()
+		if len(kept) == 2 || slices.ContainsFunc(needles, func(n []byte) bool { return !bytes.Contains(line, n) }) {
+			continue
+		}
+		if _, err := s.find(line); !errors.Is(err, errAbsent) {
+			kept = append(kept, bytes.Clone(line))
+		}
+	}
+	return bytes.Join(kept, []byte("\n")), lines.Err()
 }

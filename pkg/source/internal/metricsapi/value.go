@@ -2,12 +2,14 @@ package metricsapi
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,15 +35,8 @@ var (
 	errAbsent = fmt.Errorf("%w: valueLocation matches nothing", scaling.ErrNoData)
 )
 
-// maxTree is the longest answer in XML or YAML that is read, in bytes. Both are read into
-// trees of a thousand times the text at worst, and one of 1 MiB took 300 MB.
-const maxTree = 128 << 10
-
 // find is what an answer has at a location: a number or text, nil, or what is neither.
 func find(format string, a httpsource.Response, location string) (any, error) {
-	if (format == formatXML || format == formatYAML) && len(a.Body) > maxTree {
-		return nil, fmt.Errorf("the response is longer than the %d bytes that are read as %s", maxTree, format)
-	}
 	read := map[string]func([]byte, string) (any, error){
 		formatJSON: findJSON, formatXML: findXML, formatYAML: findYAML, formatPrometheus: findSeries,
 	}
@@ -55,8 +50,8 @@ func find(format string, a httpsource.Response, location string) (any, error) {
 	return found, err
 }
 
-// findJSON follows a path of GJSON. It differs from KEDA in an answer that is no JSON, of
-// which GJSON makes what it can.
+// findJSON follows a GJSON path. It rejects a truncated document, whose numbers may be cut
+// short.
 func findJSON(body []byte, location string) (any, error) {
 	lines := strings.HasPrefix(location, "..")
 	if !isJSON(body, lines) {
@@ -95,11 +90,10 @@ func plainJSON(body []byte) []byte {
 	})
 }
 
-// isJSON reports whether a text is one value in JSON, or lines of them, which GJSON calls
-// "..".
+// isJSON accepts one JSON value, a complete object followed by anything, or JSON Lines.
 func isJSON(body []byte, lines bool) bool {
 	if !lines {
-		return json.Valid(body)
+		return json.Valid(body) || json.NewDecoder(bytes.NewReader(body)).Decode(&struct{}{}) == nil
 	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	for {
@@ -110,41 +104,61 @@ func isJSON(body []byte, lines bool) bool {
 	}
 }
 
-// findYAML follows names of keys and numbers of items, from 0, as in KEDA, which takes the
-// first scalar that it meets, whatever of the path is left.
+// findYAML follows keys and list indexes. Like KEDA, it stops at the first scalar. It decodes
+// only that node, because decoding a mapping takes quadratic time.
 func findYAML(body []byte, location string) (any, error) {
-	var value any
-	if err := yaml.Unmarshal(body, &value); err != nil {
+	var document yaml.Node
+	if err := yaml.Unmarshal(body, &document); err != nil {
 		return nil, errFormat
 	}
+	if len(document.Content) == 0 {
+		return nil, errAbsent
+	}
+	node := document.Content[0]
 	for step := range strings.SplitSeq(location, ".") {
-		found := false
-		switch within := value.(type) {
-		case map[string]any:
-			value, found = within[step]
-		case map[any]any: // some of its keys are no texts
-			value, found = keyed(within, step)
-		case []any:
-			var i int
-			if i, found = index(step, len(within)); found {
-				value = within[i]
-			}
-		}
-		if !found {
+		if node = child(node, step, map[*yaml.Node]bool{}); node == nil {
 			return nil, errAbsent
 		}
-	}
-	return value, nil
-}
-
-// keyed is the value of a key that is written so.
-func keyed(within map[any]any, text string) (any, bool) {
-	for key, value := range within {
-		if fmt.Sprint(key) == text {
-			return value, true
+		if node = cmp.Or(node.Alias, node); node.Kind == yaml.ScalarNode {
+			var value any
+			if err := node.Decode(&value); err != nil {
+				return nil, errFormat
+			}
+			return value, nil
 		}
 	}
-	return nil, false
+	if node.Kind == yaml.SequenceNode {
+		return []any{}, nil
+	}
+	return map[string]any{}, nil
+}
+
+// child returns a list item or mapping value, or nil. Merge keys can form cycles, hence visited.
+func child(node *yaml.Node, step string, visited map[*yaml.Node]bool) *yaml.Node {
+	if i, ok := index(step, len(node.Content)); ok && node.Kind == yaml.SequenceNode {
+		return node.Content[i]
+	}
+	if node.Kind != yaml.MappingNode || visited[node] {
+		return nil
+	}
+	visited[node] = true
+	var merged []*yaml.Node
+	for pair := range slices.Chunk(node.Content, 2) {
+		switch key, value := pair[0], pair[1]; {
+		case key.Value == step:
+			return value
+		case key.Tag == "!!merge" && value.Kind == yaml.SequenceNode:
+			merged = value.Content
+		case key.Tag == "!!merge":
+			merged = pair[1:]
+		}
+	}
+	for _, base := range merged {
+		if found := child(cmp.Or(base.Alias, base), step, visited); found != nil {
+			return found
+		}
+	}
+	return nil
 }
 
 // index reads the number of one of so many items, from 0.
@@ -158,6 +172,10 @@ func index(text string, count int) (int, bool) {
 func numberIn(found any) scaling.Outcome {
 	var value float64
 	switch found := found.(type) {
+	case firstOfSeveral:
+		outcome := numberIn(found.value)
+		outcome.Note = "several series match valueLocation; using the first, as KEDA does"
+		return outcome
 	case nil:
 		return scaling.Outcome{Err: fmt.Errorf("%w: null", scaling.ErrNoData)}
 	case int:

@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"github.com/dashpot-project/dashpot/pkg/scaling"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/httpsource"
 )
 
 // valueOf is what a trigger makes of an answer, in words.
 func valueOf(format, body, location string) string {
-	q := apiQuery{format: format, location: location}
-	switch o := q.Decode(httpsource.Response{Status: 200, Body: []byte(body)}); {
+	q := apiQuery{format: format, location: location, maxBytes: driver.DefaultMaxResponseBytes}
+	switch o := q.decode(httpsource.Response{Status: 200, Body: []byte(body)}); {
 	case o.Err != nil:
 		return "error: " + o.Err.Error()
 	case o.Note != "":
@@ -51,7 +52,7 @@ func TestJSONValues(t *testing.T) {
 	for body, want := range map[string]string{
 		``:                         other + "nothing",
 		`{"a":5`:                   other + "up to 8 bytes of text/plain",
-		`{"a":5} trailing`:         other + "up to 16 bytes of text/plain",
+		`{"a":5} trailing`:         "5",
 		`<a>5</a>`:                 other + "up to 8 bytes of text/html",
 		`{"a":-0.0}`:               "0",
 		`{"a":1e999}`:              "error: no data: +Inf",
@@ -92,12 +93,13 @@ func TestYAMLValues(t *testing.T) {
 		"day":                 "error: valueLocation points to a date, not to a number",
 		"big":                 "18446744073709552000",
 		"nan":                 "error: no data: NaN",
-		"count.more":          absentError,
+		"count.more":          "2.43",
 		"":                    absentError,
 	})
 	const other = "error: not YAML (check url and format): received "
 	for body, want := range map[string]string{
-		"a: 5\na: 6\n":                other + "up to 16 bytes of text/plain",
+		"b: &b {a: 5}\n<<: [*b]":      "5",
+		"&x {<<: *x}":                 absentError,
 		"a: [":                        other + "up to 8 bytes of text/plain",
 		"":                            absentError,
 		"# HELP jobs Jobs.\njobs 5\n": absentError,
@@ -193,7 +195,8 @@ nothing NaN
 		"other":                           absentError,
 		"seconds_sum":                     absentError,
 		"seconds":                         "error: the series is a histogram or summary; select a gauge, counter or untyped metric",
-		`jobs{queue="a"}`:                 "error: several series at valueLocation, where one number is needed; name labels of one",
+		`jobs{queue="a"}`:                 "5 (several series match valueLocation; using the first, as KEDA does)",
+		`jobs{queue=~"b"}`:                "7",
 		"below":                           "0 (-2 counts as 0, as in KEDA)",
 		"nothing":                         "error: no data: NaN",
 	})
@@ -224,7 +227,7 @@ func wantValues(t *testing.T, format, body string, values map[string]string) {
 
 func TestSelectors(t *testing.T) {
 	for _, bad := range []string{
-		"", "{}", "{", "}", "a{", "a{b", "a{b=", `a{b="c"`, `a{b="c"}}`, `a{b="c"} x`, `a{b!="c"}`, `a{b=~"c"}`, `a{b="c" d="e"}`, `a{,}`,
+		"", "{}", "{", "}", "a{", "a{b", "a{b=", `a{b="c"`, `a{b="c"}}`, `a{b="c"} x`, `a{b!"c"}`, `a{b="c" d="e"}`, `a{,}`,
 		`a{b=c}`, "a b", "a[5m]", "5", `a{"b"}`, `{"a","b"}`, `{b="c"}`, `a{b="c",b="d"}`, `a{b="\q"}`, `a{'b}`, `a{"b\`, `{""}`, "a offset 5m", `a{ß="c"}`,
 	} {
 		if s, err := parseSelector(bad); err == nil {
@@ -250,8 +253,8 @@ func FuzzValue(f *testing.F) {
 	f.Add(3, "planted{", "planted")
 	f.Add(3, "{\"a.b\"} NaN", `{"a.b", c='d'}`)
 	f.Fuzz(func(t *testing.T, format int, body, location string) {
-		q := apiQuery{format: formats[uint(format)%uint(len(formats))], location: location}
-		o := q.Decode(httpsource.Response{Status: 200, Body: []byte(body)})
+		q := apiQuery{format: formats[uint(format)%uint(len(formats))], location: location, maxBytes: driver.DefaultMaxResponseBytes}
+		o := q.decode(httpsource.Response{Status: 200, Body: []byte(body)})
 		switch {
 		case o.Err != nil && (strings.ContainsAny(o.Err.Error(), "\r\n") || (strings.Contains(o.Err.Error(), "planted") && !strings.Contains(location, "planted"))):
 			t.Errorf("not one line of ours: %q", o.Err)
@@ -263,13 +266,10 @@ func FuzzValue(f *testing.F) {
 	})
 }
 
-// Trees take far more memory than their text: a longer answer is refused before it is read.
-func TestLongTrees(t *testing.T) {
-	long := "<a>" + strings.Repeat("<b/>", maxTree/4) + "</a>"
+func TestElementLimit(t *testing.T) {
 	for format, refused := range map[string]bool{formatXML: true, formatYAML: true, formatJSON: false} {
-		_, err := find(format, httpsource.Response{Body: []byte(long)}, "a")
-		if got := err != nil && strings.Contains(err.Error(), "longer than the 131072 bytes that are read as "+format); got != refused {
-			t.Errorf("%s: %v", format, err)
+		if got := valueOf(format, "["+strings.Repeat("1,", 200_000)+"1]", "0"); strings.Contains(got, "too many elements") != refused {
+			t.Errorf("%s: %s", format, got)
 		}
 	}
 }

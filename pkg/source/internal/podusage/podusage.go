@@ -77,12 +77,12 @@ func Register(r *driver.Registry, config driver.Config, pods Pods) {
 					// As in KEDA, what pods use neither wakes a workload nor keeps it
 					// awake: nothing is above this.
 					Activation: math.MaxFloat64,
-					Query:      parseResourceQuery(m, name),
+					Query:      parseResourceQuery(m, name, config.Timeout),
 				}, name
 			},
 		})
 	}
-	driver.Register(r, resources{pods, config.Timeout}.read, kinds...)
+	driver.Register(r, resources{pods}.read, kinds...)
 }
 
 // resourceQuery is what the pods of a workload use of one resource, in replicas. Until it
@@ -95,6 +95,7 @@ type resourceQuery struct {
 	// name is what is measured, asks adds to it what it is set in relation to.
 	name, asks string
 	scope      scaling.Scope
+	timeout    time.Duration
 }
 
 var (
@@ -118,14 +119,18 @@ func (q resourceQuery) String() string { return q.name }
 // Asks adds to String what the count is computed with.
 func (q resourceQuery) Asks() string { return q.asks }
 
+// ReadTimeout is the time that a read may take.
+func (q resourceQuery) ReadTimeout() time.Duration { return q.timeout }
+
 // In is the query of one workload.
 func (q resourceQuery) In(s scaling.Scope) scaling.Query {
 	q.scope = s
 	return q
 }
 
-func parseResourceQuery(m *metadata.Map, name string) resourceQuery {
+func parseResourceQuery(m *metadata.Map, name string, timeout time.Duration) resourceQuery {
 	q := resourceQuery{
+		timeout:  timeout,
 		metric:   algorithm.Metric{Source: algorithm.ResourceSource, Resource: name, Container: m.Text(containerNameKey)},
 		selector: m.Text(podSelectorKey), podsPerReplica: m.Whole(podsPerReplicaKey),
 	}
@@ -188,8 +193,7 @@ func parseQuantity(m *metadata.Map) algorithm.Milli {
 
 // resources reads what pods use.
 type resources struct {
-	pods    Pods
-	timeout time.Duration
+	pods Pods
 }
 
 // read measures pods once for all queries, which are about the same pods.
@@ -207,7 +211,7 @@ func (r resources) read(ctx context.Context, queries []resourceQuery) ([]scaling
 	for i, q := range queries {
 		metrics[i] = q.metric
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.timeout)
+	ctx, cancel := context.WithTimeout(ctx, q.timeout)
 	defer cancel()
 	workload, readings, err := r.pods.Measure(ctx, q.scope, q.selector, metrics)
 	if err != nil {

@@ -24,7 +24,7 @@ import (
 
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
-	"github.com/dashpot-project/dashpot/pkg/source/internal/httpsource"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/failure"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/sourcetest"
 )
 
@@ -45,20 +45,17 @@ func TestRefusals(t *testing.T) {
 		{"422 with a reason", "422 Unprocessable Entity: execution: multiple matches for labels", sourcetest.Respond(422, `{"status":"error","errorType":"execution","error":"multiple matches for labels: {planted}"}`)},
 		{"500", "500 Internal Server Error", sourcetest.Respond(500, "oops")},
 		{"502 of a proxy", "502 Bad Gateway", sourcetest.Respond(502, "<html>bad gateway</html>")},
-		{"401", "401 Unauthorized", sourcetest.Respond(401, "Unauthorized\n")},
+		{"401", "401 Unauthorized; check authModes and the credentials in the metadata or TriggerAuthentication", sourcetest.Respond(401, "Unauthorized\n")},
 		{"204", "not a Prometheus response: nothing", sourcetest.Respond(204, "")},
 		{"HTML", "not a Prometheus response: up to 32 bytes of text/html", sourcetest.Respond(200, "<html>log in</html>")},
-		{"huge", "the response is longer than 1048576 bytes", func(w http.ResponseWriter, _ *http.Request) {
-			_, _ = w.Write([]byte(vector(`"7"`) + strings.Repeat(" ", httpsource.MaxResponse)))
+		{"huge", "the response exceeds 1 MiB; aggregate the query to one series", func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write([]byte(vector(`"7"`) + strings.Repeat(" ", 1<<20)))
 		}},
 		{"broken off", "the response is incomplete: unexpected EOF", func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "1000")
 			_, _ = w.Write([]byte(vector(`"7"`)))
 		}},
-		{"redirect to another host", "302 Found: redirected to another host, which is not followed", func(w http.ResponseWriter, r *http.Request) {
-			http.Redirect(w, r, "http://"+strings.Replace(r.Host, "127.0.0.1", "localhost", 1)+"/?back=hunter2", http.StatusFound)
-		}},
-		{"redirects without end", "302 Found: redirected too often, which is not followed", func(w http.ResponseWriter, r *http.Request) {
+		{"redirects without end", "302 Found; more than 10 redirects, or one without a location", func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, r.URL.String(), http.StatusFound)
 		}},
 		{"304", "304 Not Modified", sourcetest.Respond(304, "")},
@@ -135,7 +132,7 @@ func TestHangingQuery(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	joined := table.Read(ctx, []scaling.Query{slow})
-	if !errors.Is(joined[0].Err, context.DeadlineExceeded) || joined[0].Err.Error() != slow.String()+": timed out waiting for a response" {
+	if !errors.Is(joined[0].Err, context.DeadlineExceeded) || joined[0].Err.Error() != slow.String()+": "+failure.ErrTimeout.Error() {
 		t.Errorf("got %v, want an error that names the query", joined[0])
 	}
 	close(server.release)
@@ -149,22 +146,22 @@ func TestHangingQuery(t *testing.T) {
 	}
 }
 
-// Of many queries a server has eight at a time.
+// Of many queries a server gets MaxConnections at a time.
 func TestInFlight(t *testing.T) {
 	table, server := newTable(t), &slowServer{release: make(chan struct{})}
 	address := sourcetest.Serve(t, server.ServeHTTP)
 	var reads sync.WaitGroup
-	for i := range 3 * httpsource.MaxInFlight {
+	for i := range 3 * driver.DefaultMaxConnections {
 		q := promAt(t, table, address, fmt.Sprintf("slow%d", i), nil)
 		reads.Go(func() { sourcetest.WantValue(t, table, q, 7) })
 	}
-	for server.inFlight.Load() < httpsource.MaxInFlight {
+	for server.inFlight.Load() < driver.DefaultMaxConnections {
 		time.Sleep(time.Millisecond)
 	}
 	close(server.release)
 	reads.Wait()
-	if got := server.worst.Load(); got != httpsource.MaxInFlight {
-		t.Errorf("%d requests at a time, want %d", got, httpsource.MaxInFlight)
+	if got := server.worst.Load(); got != driver.DefaultMaxConnections {
+		t.Errorf("%d requests at a time, want %d", got, driver.DefaultMaxConnections)
 	}
 }
 
@@ -278,7 +275,16 @@ func TestCertificatesAreNotReadBack(t *testing.T) {
 	table := newTable(t)
 	o := sourcetest.Read(t, table, promAt(t, table, address, "up", values{"ca": pemOf(server.Certificate())}))
 	const want = "tls: failed to verify certificate: x509: certificate is not valid for this host name"
-	if o.Err == nil || !strings.HasSuffix(o.Err.Error(), want) || strings.Contains(o.Err.Error(), "example.com") {
+	if o.Err == nil || !strings.Contains(o.Err.Error(), want) || strings.Contains(o.Err.Error(), "example.com") {
 		t.Errorf("got %v, want %s", o.Err, want)
+	}
+}
+
+func TestTriggerTimeoutOverridesTheDefault(t *testing.T) {
+	table := tableWithTimeout(t, time.Nanosecond)
+	q := promAt(t, table, sourcetest.Serve(t, sourcetest.Respond(200, vector(`"12"`))), "up", values{"timeout": "60000"})
+	sourcetest.WantValue(t, table, q, 12)
+	if got := q.(promQuery).ReadTimeout(); got != 70*time.Second {
+		t.Errorf("ReadTimeout is %v, want the timeout plus the queue time", got)
 	}
 }

@@ -24,7 +24,7 @@ func promql(changes values) values {
 
 // Numbers as strings in several shapes.
 func TestThresholdFormats(t *testing.T) {
-	const legal = "must be a number from 0.001 to 10000000000"
+	const legal = "must be a number from 0.001 to 9000000000000"
 	tests := []struct {
 		changes  values
 		target   float64
@@ -33,7 +33,7 @@ func TestThresholdFormats(t *testing.T) {
 	}{
 		{values{"threshold": "0.5"}, 0.5, "", ""},
 		{values{"threshold": "1e3"}, 1000, "", ""},
-		{values{"threshold": "2147483648"}, 2147483648, "", ""}, // 2 GiB per pod
+		{values{"threshold": "10737418240"}, 10737418240, "", ""}, // 10 GiB per pod
 		{values{"threshold": "70000m"}, 0, `threshold "70000m": ` + legal + " (unit suffixes are not supported; write 70)", ""},
 		{values{"threshold": "2Ki"}, 0, `threshold "2Ki": ` + legal + " (unit suffixes are not supported; write 2048)", ""},
 		{values{"threshold": "5 jobs"}, 0, `threshold "5 jobs": ` + legal, ""},
@@ -42,7 +42,7 @@ func TestThresholdFormats(t *testing.T) {
 		{values{"threshold": "-5"}, 0, `threshold "-5": ` + legal, ""},
 		{values{"threshold": "NaN"}, 0, `threshold "NaN": ` + legal, ""},
 		{values{"threshold": "-"}, 0, "threshold is missing: " + legal, ""},
-		{values{"activationThreshold": "500m"}, 5, `activationThreshold "500m": must be a number of at least 0 (unit suffixes are not supported; write 0.5)`, ""},
+		{values{"activationThreshold": "500m"}, 5, `activationThreshold "500m": must be a number (unit suffixes are not supported; write 0.5)`, ""},
 		{values{"metricType": "Value"}, 5, "", "metricType: unknown key, ignored"},
 		{values{"serverAddress": "-"}, 5, "serverAddress is missing: must be a URL such as http://prometheus:9090, with an optional path prefix", ""},
 	}
@@ -129,7 +129,8 @@ func TestPrometheusTimeout(t *testing.T) {
 	}{
 		{"500", 500 * time.Millisecond, ""},
 		{"2s", 2 * time.Second, ""},
-		{"1m", 3 * time.Second, "timeout: 1m is longer than any read may take; 3s is what counts"},
+		{"10000", 10 * time.Second, ""},
+		{"1h", 5 * time.Minute, "timeout: 1h exceeds the limit; using 5m0s"},
 		{"5", 5 * time.Millisecond, "timeout: 5 is a number of milliseconds, as in KEDA; for seconds write 5s"},
 		{"0", 3 * time.Second, ""},
 		{"-1s", 3 * time.Second, `timeout "-1s"` + legal},
@@ -153,7 +154,7 @@ func TestPrometheusTimeout(t *testing.T) {
 func TestHTTPKeys(t *testing.T) {
 	const (
 		address = "must be a URL such as http://prometheus:9090, with an optional path prefix"
-		modes   = "must be one or more of bearer, basic, custom, tls, separated by commas, but not bearer and basic together"
+		modes   = "must be one or more of bearer, basic, oauth, custom, tls, separated by commas, with at most one of the first three"
 		header  = "must be Name=value, or several separated by commas"
 	)
 	tests := []struct {
@@ -184,7 +185,7 @@ func TestHTTPKeys(t *testing.T) {
 		{"header without value", values{"customHeaders": "hunter2"}, "", "customHeaders: " + header},
 		{"illegal header", values{"customHeaders": "a b=hunter2"}, "", "customHeaders: " + header},
 		{"line feed in a header", values{"customHeaders": "a=hunter2\nb: c"}, "", "customHeaders: " + header},
-		{"unknown mode", values{"authModes": "oauth"}, "", `authModes "oauth": ` + modes},
+		{"unknown mode", values{"authModes": "digest"}, "", `authModes "digest": ` + modes},
 		{"two that exclude each other", values{"authModes": "bearer,basic", "token": "hunter2", "username": "me"}, "", `authModes "bearer,basic": ` + modes},
 		{"no token", values{"authModes": "bearer"}, "Authorization: Bearer ", "bearerToken is missing: must be a token without line breaks (authModes includes bearer)"},
 		{"line feed in a token", values{"authModes": "bearer", "token": "hunter\n2"}, "*", "token: must be a token without line breaks"},
@@ -259,4 +260,13 @@ func tableWithTimeout(tb testing.TB, timeout time.Duration) *driver.Registry {
 	Register(table, httpsource.NewClient(config))
 	tb.Cleanup(table.Close)
 	return table
+}
+
+func TestMisspelledKeys(t *testing.T) {
+	for key, fatal := range map[string]bool{"ignoreNullValue": false, "pasword": true, "bearerTokenFromEvn": true} {
+		_, _, m := sourcetest.Parse(newTable(t), "prometheus", promql(values{key: "x"}))
+		if found := fmt.Sprint(m.Err(), m.Warnings()); (m.Err() != nil) != fatal || !strings.Contains(found, "did you mean") {
+			t.Errorf("%s: got %s, want fatal %v", key, found, fatal)
+		}
+	}
 }

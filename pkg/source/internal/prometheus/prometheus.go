@@ -2,6 +2,7 @@
 package prometheus
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"strings"
@@ -76,8 +77,13 @@ func (q promQuery) Server() string { return q.id }
 // not say by which credentials, but it tells tenants apart.
 func (q promQuery) String() string { return q.name }
 
-// Request implements httpsource.Query.
-func (q promQuery) Request() httpsource.Request { return q.request }
+// ReadTimeout is the time that a read may take.
+func (q promQuery) ReadTimeout() time.Duration { return q.request.Budget() }
+
+// Fetch implements httpsource.Query.
+func (q promQuery) Fetch(ctx context.Context, client *httpsource.Client) scaling.Outcome {
+	return client.Get(ctx, q.request, q.decode)
+}
 
 // parsePromQuery reads all but the thresholds. The time of the query is left to the
 // server, whose clock is that of its samples.

@@ -13,9 +13,9 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/source/internal/sourcetest"
 )
 
-// TestCommonQueries asks a real server what is seen in public ScaledObjects.
-func TestCommonQueries(t *testing.T) {
-	t.Parallel()
+// testCommonQueries asks a real server what is seen in public ScaledObjects.
+func testCommonQueries(t *testing.T) {
+	t.Helper()
 	server, table := prometest.Start(t), newTable(t)
 	server.Set(`x_bucket{le="1"}`, 0)
 	server.Set(`x_bucket{le="+Inf"}`, 0)
@@ -75,7 +75,6 @@ func TestCommonQueries(t *testing.T) {
 // Two queries of one object are two records, and KEDA's HPA knows
 // them by their numbers, s0-prometheus and s1-prometheus.
 func TestQueriesHaveSeparateState(t *testing.T) {
-	t.Parallel()
 	table := newTable(t)
 	first, name, _ := sourcetest.Parse(table, "prometheus", promql(values{"threshold": "3.9"}))
 	second, other, _ := sourcetest.Parse(table, "prometheus", promql(values{"query": "sum(rate(x[2m] offset 2m))"}))
@@ -85,8 +84,8 @@ func TestQueriesHaveSeparateState(t *testing.T) {
 }
 
 // A number as text inside an answer is that number, in thousandths.
-func TestValuePrecision(t *testing.T) {
-	t.Parallel()
+func testValuePrecision(t *testing.T) {
+	t.Helper()
 	server, table := prometest.Start(t), newTable(t)
 	for value, want := range map[float64]algorithm.Milli{41.5: 41500, 650634.4566410647: 650634457} {
 		server.Set("jobs", value)
@@ -103,8 +102,8 @@ func TestValuePrecision(t *testing.T) {
 
 // Client certificates and unknown authorities, each by default an error that
 // says what to do.
-func TestCertificates(t *testing.T) {
-	t.Parallel()
+func testCertificates(t *testing.T) {
+	t.Helper()
 	strict, open := prometest.Start(t, prometest.WithClientCertificates()), prometest.Start(t, prometest.WithTLS())
 	strict.Set("jobs", 7)
 	open.Set("jobs", 8)
@@ -137,20 +136,20 @@ func TestCertificates(t *testing.T) {
 		})
 	}
 	table := newTable(t)
-	if got := sourcetest.Read(t, table, promAt(t, table, strings.Replace(open.URL(), "https", "http", 1), "jobs", nil)); got.Err == nil || !strings.HasSuffix(got.Err.Error(), ": 400 Bad Request") {
+	if got := sourcetest.Read(t, table, promAt(t, table, strings.Replace(open.URL(), "https", "http", 1), "jobs", nil)); got.Err == nil || !strings.Contains(got.Err.Error(), ": 400 Bad Request") {
 		t.Errorf("got %v without TLS from a server that speaks it", got)
 	}
 }
 
-func TestBasicAuth(t *testing.T) {
-	t.Parallel()
+func testBasicAuth(t *testing.T) {
+	t.Helper()
 	server, table := prometest.Start(t, prometest.WithBasicAuth()), newTable(t)
 	server.Set("jobs", 7)
 	with := func(changes values) scaling.Query { return promAt(t, table, server.URL(), "jobs", changes) }
 	sourcetest.WantValue(t, table, with(values{"authModes": "basic", "username": prometest.User, "password": prometest.Password}), 7)
 	sourcetest.WantValue(t, table, promAt(t, table, strings.Replace(server.URL(), "//", "//"+prometest.User+":"+prometest.Password+"@", 1), "jobs", nil), 7)
 	for _, changes := range []values{{}, {"authModes": "basic", "username": prometest.User, "password": "wrong"}} {
-		if got := sourcetest.Read(t, table, with(changes)); got.Err == nil || !strings.HasSuffix(got.Err.Error(), ": 401 Unauthorized") {
+		if got := sourcetest.Read(t, table, with(changes)); got.Err == nil || !strings.Contains(got.Err.Error(), ": 401 Unauthorized") {
 			t.Errorf("%v: got %v, %v", changes, got.Value, got.Err)
 		}
 	}
@@ -158,8 +157,8 @@ func TestBasicAuth(t *testing.T) {
 
 // A server that has stopped answering delays no other, and when it
 // is back so are its readings.
-func TestHangingPrometheus(t *testing.T) {
-	t.Parallel()
+func testHangingPrometheus(t *testing.T) {
+	t.Helper()
 	hanging, healthy := prometest.Start(t), prometest.Start(t)
 	hanging.Set("jobs", 1)
 	healthy.Set("jobs", 2)
@@ -178,4 +177,15 @@ func TestHangingPrometheus(t *testing.T) {
 	reads.Wait()
 	hanging.Resume()
 	sourcetest.WaitFor(t, table, slow, 1)
+}
+
+// Prometheus waits 5 s before its first scrape, so the cases run together whatever -parallel is.
+func TestRealServer(t *testing.T) {
+	var cases sync.WaitGroup
+	cases.Go(func() { t.Run("CommonQueries", testCommonQueries) })
+	cases.Go(func() { t.Run("ValuePrecision", testValuePrecision) })
+	cases.Go(func() { t.Run("Certificates", testCertificates) })
+	cases.Go(func() { t.Run("BasicAuth", testBasicAuth) })
+	cases.Go(func() { t.Run("HangingPrometheus", testHangingPrometheus) })
+	cases.Wait()
 }

@@ -78,8 +78,13 @@ func (a apiResponse) remarks() string {
 	return ""
 }
 
-// Decode implements httpsource.Query.
-func (q promQuery) Decode(a httpsource.Response) scaling.Outcome {
+// maxResponse is far above the size of one series, which is all that a query may return.
+const maxResponse = 1 << 20
+
+func (q promQuery) decode(a httpsource.Response) scaling.Outcome {
+	if len(a.Body) > maxResponse {
+		return scaling.Outcome{Err: errors.New("the response exceeds 1 MiB; aggregate the query to one series")}
+	}
 	if a.OK() {
 		return decodeResponse(a, q.ignoreNull)
 	}

@@ -23,7 +23,7 @@ func TestReplyBombs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			before := sourcetest.Allocated()
 			got := sourcetest.ReadTrigger(t, newTable(t), "redis", values{"address": noRedis(t, reply), "listName": "jobs"})
-			if got.Err == nil || !strings.Contains(got.Err.Error(), "did not send a valid Redis reply") {
+			if got.Err == nil || !strings.Contains(got.Err.Error(), "exceeds the limit of 4 MiB") {
 				t.Errorf("got %v, want an error", got)
 			}
 			if grown := sourcetest.Allocated() - before; grown > 64<<20 {

@@ -1,6 +1,7 @@
 package redissource
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -24,7 +25,7 @@ var replyHints = map[string]string{
 	"MOVED":       "the key is on another node of a cluster, so use a redis-cluster source",
 	"NOAUTH":      "the server requires a password",
 	"NOGROUP":     "the consumer group does not exist; check consumerGroup",
-	"NOPERM":      "the ACL must allow EVAL, EVALSHA, TYPE and the commands that read the number, for this key",
+	"NOPERM":      "the ACL must allow this key and TYPE with LLEN, SCARD, ZCARD or HLEN; for streams XLEN, XPENDING, XINFO and XRANGE; and SELECT if databaseIndex is set",
 	"NOREPLICAS":  "",
 	"NOSCRIPT":    "",
 	"OOM":         "the server is out of memory",
@@ -36,10 +37,38 @@ var replyHints = map[string]string{
 
 // replyPhrases distinguish causes that share an error code.
 var replyPhrases = []string{
-	"DB index is out of range", "max number of clients reached", "cluster support disabled", "unknown command",
-	"without any password configured", "no password is set", "invalid password",
-	"No such master with that name",
 	"key is a string", "key is a list", "key is a set", "key is a zset", "key is a hash", "key is a stream",
+}
+
+// genericErrors are common causes of the code ERR.
+var genericErrors = []struct{ phrase, fix string }{
+	{"DB index is out of range", "check databaseIndex"},
+	{"SELECT is not allowed", "remove databaseIndex"},
+	{"max number of clients reached", "raise the server's maxclients"},
+	{"cluster support disabled", "use source redis or redis-streams"},
+	{"unknown command", "check that source matches the server: standalone, cluster or sentinel"},
+	{"without any password configured", "remove password"},
+	{"no password is set", "remove password"},
+	{"invalid password", "check password"},
+	{"No such master with that name", "check sentinelMaster"},
+}
+
+var errMalformed = errors.New("malformed reply")
+
+// replyError is an error that follows from a valid reply. It does not open the circuit breaker.
+type replyError string
+
+func (e replyError) Error() string { return string(e) }
+
+// RedisError implements redis.Error.
+func (replyError) RedisError() {}
+
+// explainLogin adds where the credentials come from to an authentication error.
+func (q query) explainLogin(err error) error {
+	if !redis.HasErrorPrefix(err, "NOAUTH") && !redis.HasErrorPrefix(err, "WRONGPASS") {
+		return err
+	}
+	return fmt.Errorf("%w; check the credentials in the metadata or in %s", err, cmp.Or(q.auth, "a TriggerAuthentication"))
 }
 
 // describeReply reduces an error reply to known phrases. The server may not be Redis, and may
@@ -49,6 +78,11 @@ func describeReply(reply string) string {
 	hint, known := replyHints[kind]
 	if !known {
 		return "the server replied with an unknown error code; check that the address is a Redis server"
+	}
+	for _, cause := range genericErrors {
+		if kind == "ERR" && strings.Contains(reply, cause.phrase) {
+			return "ERR " + cause.phrase + ": " + cause.fix
+		}
 	}
 	parts := strings.Join(append([]string{kind}, failure.KnownPhrases(replyPhrases, reply)...), " ")
 	if hint != "" {
@@ -76,6 +110,12 @@ func (s endpoint) classify(err error) error {
 }
 
 func describe(err error) string {
+	if errors.Is(err, redis.Nil) {
+		return "empty reply; for Sentinel, check sentinelMaster"
+	}
+	if errors.Is(err, errLongReply) {
+		return errLongReply.Error()
+	}
 	if reply, ok := errors.AsType[redis.Error](err); ok {
 		return describeReply(reply.Error())
 	}

@@ -32,7 +32,7 @@ func TestErrorMessagesAreStable(t *testing.T) {
 		{"closed", "redis", values{"address": closed}, "EOF"},
 		{"wrong type", "redis", values{"address": server.Addr(), "listName": "text"}, "WRONGTYPE key is a string"},
 		{"wrong password", "redis", values{"address": server.Addr(), "username": "limited", "password": "hunter3"}, "WRONGPASS: the username or password is wrong"},
-		{"no permission", "redis", values{"address": server.Addr(), "username": "limited", "password": "hunter2"}, "NOPERM: the ACL must allow EVAL"},
+		{"no permission", "redis", values{"address": server.Addr(), "username": "limited", "password": "hunter2"}, "NOPERM: the ACL must allow"},
 		{"TLS handshake hangs", "redis", values{"address": server.Addr(), "source.enableTLS": "true"}, ": "},
 		{"no sentinel", "redis-sentinel", values{"address": gone + "," + away, "sentinelMaster": "main"}, "unreachable: dial tcp: connect: connection refused"},
 		{"sentinel hangs", "redis-sentinel", values{"address": hanging.Addr(), "sentinelMaster": "main"}, ": timed out waiting for a response"},

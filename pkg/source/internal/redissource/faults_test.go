@@ -56,14 +56,14 @@ func TestOpenBreakerSkipsTheServer(t *testing.T) {
 	q := list(t, newTable(t), sourcetest.ClosedPort(t), "jobs").(query)
 	synctest.Test(t, func(t *testing.T) {
 		conn := redis.NewClient(&redis.Options{MaxRetries: -1, DialerRetries: 1, Dialer: func(context.Context, string, string) (net.Conn, error) {
-			return nil, io.EOF
+			return nil, io.ErrClosedPipe
 		}})
 		defer conn.Close()
 		trips, b := &countTrips{}, newBreaker()
 		conn.AddHook(trips)
 		for _, want := range []int{breakAfter, breakAfter + 1} { // one probe after the pause
 			for range 10 {
-				if err := fetchGuarded(t.Context(), b, conn, []query{q})[0].err; !errors.Is(err, io.EOF) {
+				if err := fetchGuarded(t.Context(), b, conn, []query{q})[0].err; !errors.Is(err, io.ErrClosedPipe) {
 					t.Errorf("got %v, want the last failure", err)
 				}
 			}

@@ -1,6 +1,8 @@
 package redissource
 
 import (
+	"time"
+
 	"github.com/redis/go-redis/v9"
 
 	"github.com/dashpot-project/dashpot/pkg/metadata"
@@ -8,22 +10,24 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 )
 
-// collectionLength reads the type and the length at one moment. Asked one after the
-// other, a worker that takes the last element in between makes an error of a zero.
-var collectionLength = &redisNumber{
-	title: "list %s",
-	script: redis.NewScript(`
-local sizes = {list = 'LLEN', set = 'SCARD', zset = 'ZCARD', hash = 'HLEN'}
-local kind = redis.call('TYPE', KEYS[1]).ok
-if kind == 'none' then
-  return -1
-end
-if not sizes[kind] then
-  return redis.error_reply('WRONGTYPE key is a ' .. kind .. ', not a list, set, zset or hash')
-end
-return redis.call(sizes[kind], KEYS[1])
-`),
-}
+var lengthCommands = map[string]string{"list": "llen", "set": "scard", "zset": "zcard", "hash": "hlen"}
+
+// collectionLength sends the commands of KEDA's script. A key that is deleted between the two
+// has length 0.
+var collectionLength = &measure{title: "list %s", start: func(q query) step {
+	return step{command: []any{"type", q.key}, next: func(reply *redis.Cmd) step {
+		kind, err := reply.Text()
+		switch {
+		case err != nil:
+			return finish(0, err)
+		case kind == "none":
+			return finish(absent, nil)
+		case lengthCommands[kind] == "":
+			return finish(0, replyError("WRONGTYPE key is a "+kind))
+		}
+		return step{command: []any{lengthCommands[kind], q.key}, next: func(reply *redis.Cmd) step { return finish(reply.Int64()) }}
+	}}
+}}
 
 var (
 	listNameKey = metadata.Key{
@@ -35,13 +39,13 @@ var (
 )
 
 // listType is KEDA's redis, redis-cluster and redis-sentinel.
-func listType(t topology) driver.Type {
+func listType(t topology, timeout time.Duration) driver.Type {
 	return driver.Type{
 		Name:     "redis" + string(t),
 		Keys:     append([]metadata.Key{listNameKey, listLengthKey, listActivationKey}, connectionKeys(t)...),
 		Interval: interval,
 		Parse: func(m *metadata.Map) (scaling.Trigger, string) {
-			q := newQuery(parseServer(m, t), collectionLength, m.Text(listNameKey), "")
+			q := query{measure: collectionLength, key: m.Text(listNameKey), timeout: timeout}.parse(m, t)
 			return scaling.Trigger{
 				Target:     driver.Target(m, listLengthKey),
 				Activation: driver.Number(m, listActivationKey),

@@ -27,7 +27,7 @@ func list(tb testing.TB, table *driver.Registry, addr, name string) scaling.Quer
 // admin is a client for filling the server.
 func admin(tb testing.TB, addr string) *redis.Client {
 	tb.Helper()
-	client := redis.NewClient(&redis.Options{Addr: addr, Protocol: 2, DisableIdentity: true})
+	client := redis.NewClient(&redis.Options{Addr: addr, Protocol: 2, ReadTimeout: time.Minute, DisableIdentity: true})
 	tb.Cleanup(func() { _ = client.Close() })
 	return client
 }
@@ -71,7 +71,7 @@ func TestLengthOfEveryType(t *testing.T) {
 	for i, tt := range tests {
 		queries[i] = list(t, table, server.Addr(), tt.key)
 	}
-	for round := range 2 { // the second finds the scripts at the server
+	for round := range 2 { // the second reuses the connection
 		for i, got := range table.Read(t.Context(), queries) {
 			if tt := tests[i]; tt.err == "" {
 				if got.Err != nil || got.Value != tt.want {
@@ -84,7 +84,7 @@ func TestLengthOfEveryType(t *testing.T) {
 	}
 }
 
-func TestQueriesShareOneRoundTrip(t *testing.T) {
+func TestQueriesShareRoundTrips(t *testing.T) {
 	server, table := redistest.Start(t), newTable(t)
 	client, trips := admin(t, server.Addr()), &countTrips{}
 	var queries []query
@@ -95,8 +95,8 @@ func TestQueriesShareOneRoundTrip(t *testing.T) {
 	fetch(t.Context(), client, queries)
 	client.AddHook(trips)
 	fetch(t.Context(), client, queries)
-	if !slices.Equal(trips.batches, []int{3}) || trips.single > 0 {
-		t.Errorf("got batches %v and %d single commands, want one batch of 3", trips.batches, trips.single)
+	if !slices.Equal(trips.batches, []int{3, 1}) || trips.single > 0 {
+		t.Errorf("got batches %v and %d single commands, want 3 TYPE commands and 1 LLEN", trips.batches, trips.single)
 	}
 }
 
@@ -160,8 +160,7 @@ func TestActivationThresholds(t *testing.T) {
 	}
 }
 
-// Type and length are asked at one moment, so
-// that a key that comes and goes is a 1 or a 0 and never an error.
+// A key that comes and goes is a 1 or a 0 and never an error.
 func TestLastElementTakenMeanwhile(t *testing.T) {
 	server, table := redistest.Start(t), newTable(t)
 	q := list(t, table, server.Addr(), "z")
@@ -282,4 +281,10 @@ func TestKeysThatExistedAreForgotten(t *testing.T) {
 			t.Error("a key of which nobody asked for 20 minutes is remembered")
 		}
 	})
+}
+
+func TestCeleryPriorityQueueName(t *testing.T) {
+	server, table := redistest.Start(t), newTable(t)
+	do(t, admin(t, server.Addr()), "RPUSH celery\x06\x166"+strings.Repeat(" x", 12))
+	sourcetest.WantValue(t, table, list(t, table, server.Addr(), "celery\x06\x166"), 12)
 }

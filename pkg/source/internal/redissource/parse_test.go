@@ -107,8 +107,9 @@ func TestStreamNumber(t *testing.T) {
 		{"group", values{"consumerGroup": "g"}, "redis stream orders pending in group g at r:1/0", 5, ""},
 		{"group, pending", values{"consumerGroup": "g", "pendingEntriesCount": "7"}, "redis stream orders pending in group g at r:1/0", 7, ""},
 		{"group, length", values{"consumerGroup": "g", "streamLength": "7"}, "redis stream orders pending in group g at r:1/0", 5, "streamLength: not used: with consumerGroup and without lagCount, pendingEntriesCount is the target"},
+		{"group, lag 0", values{"consumerGroup": "g", "lagCount": "0"}, "redis stream orders pending in group g at r:1/0", 5, ""},
 		{"group, lag", values{"consumerGroup": "g", "lagCount": "7"}, "redis stream orders lag of group g at r:1/0", 7, ""},
-		{"group, lag, pending", values{"consumerGroup": "g", "lagCount": "7", "pendingEntriesCount": "3"}, "redis stream orders lag of group g at r:1/0", 7, "pendingEntriesCount: not used: with consumerGroup and lagCount, lagCount is the target"},
+		{"group, lag, pending", values{"consumerGroup": "g", "lagCount": "7", "pendingEntriesCount": "0"}, "redis stream orders lag of group g at r:1/0", 7, "pendingEntriesCount: not used: with consumerGroup and lagCount, lagCount is the target"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -122,8 +123,8 @@ func TestStreamNumber(t *testing.T) {
 			}
 		})
 	}
-	for _, key := range []string{"streamLength", "pendingEntriesCount", "lagCount"} {
-		if _, _, m := sourcetest.Parse(newTable(t), "redis-streams", values{"address": "r:1", "stream": "s", key: "0"}); m.Err() == nil {
+	for key, group := range (values{"streamLength": "", "pendingEntriesCount": "g"}) {
+		if _, _, m := sourcetest.Parse(newTable(t), "redis-streams", values{"address": "r:1", "stream": "s", "consumerGroup": group, key: "0"}); m.Err() == nil {
 			t.Errorf("%s 0 is no target", key)
 		}
 	}

@@ -4,39 +4,50 @@ package redissource
 
 import (
 	"fmt"
+	"strings"
+	"time"
 	"unique"
 
-	"github.com/redis/go-redis/v9"
-
+	"github.com/dashpot-project/dashpot/pkg/metadata"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 )
 
+// measure is a number that can be read from a key.
+type measure struct {
+	// title formats the key and the consumer group, if any. It is part of the state key.
+	title string
+	start func(query) step
+}
+
 type query struct {
-	server unique.Handle[endpoint]
-	number *redisNumber
-	key    string
-	group  string // for numbers of a consumer group
-	// name follows from the others. It is made once, because every request asks for it.
+	server     unique.Handle[endpoint]
+	measure    *measure
+	key, group string
+	timeout    time.Duration
+	// auth names the trigger's TriggerAuthentication, if any.
+	auth string
 	name string
 }
 
-func newQuery(server unique.Handle[endpoint], number *redisNumber, key, group string) query {
-	title := fmt.Sprintf(number.title, key)
-	if group != "" {
-		title = fmt.Sprintf(number.title, key, group)
+// parse completes a query with its server and name.
+func (q query) parse(m *metadata.Map, t topology) query {
+	title := fmt.Sprintf(q.measure.title, q.key)
+	if q.group != "" {
+		title = fmt.Sprintf(q.measure.title, q.key, q.group)
 	}
-	return query{server, number, key, group, "redis " + title + " at " + server.Value().name}
+	if strings.Contains(q.key, "*") {
+		m.Remark("the key name contains *, which is not a wildcard here; use one trigger per key")
+	}
+	q.server, q.auth = parseServer(m, t), m.AuthName()
+	q.name = "redis " + title + " at " + q.server.Value().name
+	return q
 }
 
-// redisNumber is something that a script reads from one key. The script answers with
-// the number, or absent if the key does not exist, which counts as 0.
-type redisNumber struct {
-	script *redis.Script
-	// title has one verb for the key and, if it is of a group, one for the group.
-	title string
-}
+// ReadTimeout is the time that a read may take.
+func (q query) ReadTimeout() time.Duration { return q.timeout }
 
+// absent is the number read from a missing key. It counts as 0.
 const absent = -1
 
 // Server identifies the server, its database and, by a fingerprint, the credentials.
@@ -54,7 +65,7 @@ func Register(r *driver.Registry, config driver.Config) {
 	reader := newReader(config.Timeout, config.Idle, config.Dialer())
 	var types []driver.Type
 	for _, t := range []topology{single, cluster, sentinel} {
-		types = append(types, listType(t), streamType(t))
+		types = append(types, listType(t, config.Timeout), streamType(t, config.Timeout))
 	}
 	driver.Register(r, reader.read, types...)
 	r.OnClose(reader.servers.Close)

@@ -1,7 +1,6 @@
 package redissource
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -20,7 +19,7 @@ import (
 
 // neverSeen tells a queue whose name is misspelled from one that is empty: both have
 // length 0.
-const neverSeen = "this Dashpot pod has never seen the key; if the queue is not empty, check its name and databaseIndex"
+const neverSeen = "this Dashpot pod has never seen data in this key; if the queue is not empty, check its name and databaseIndex"
 
 // existedFor is how long a key that was seen is remembered after the last read of it. Lists
 // come and go by the thousand, and KEDA polls every 30 s.
@@ -36,16 +35,20 @@ type reader struct {
 }
 
 type connection struct {
-	conn    redis.UniversalClient
-	breaker *breaker.Breaker
-	nodes   clusterNodes
-	existed *recent.Map[query, struct{}] // queries whose key has been seen
+	conn        redis.UniversalClient
+	breaker     *breaker.Breaker
+	nodes       clusterNodes
+	existed     *recent.Map[query, struct{}] // queries whose key has been seen
+	countPaused *recent.Map[query, time.Time]
 }
 
 func newReader(timeout, idle time.Duration, dialer egress.Dialer) *reader {
 	return &reader{timeout: timeout, servers: connpool.New(idle,
 		func(server unique.Handle[endpoint]) (*connection, error) {
-			return &connection{conn: server.Value().connect(timeout, dialer), breaker: newBreaker(), existed: recent.New[query, struct{}](existedFor)}, nil
+			return &connection{
+				conn: server.Value().connect(timeout, dialer), breaker: newBreaker(),
+				existed: recent.New[query, struct{}](existedFor), countPaused: recent.New[query, time.Time](countPause),
+			}, nil
 		},
 		func(c *connection) { _ = c.conn.Close() }, // there is nothing that could be lost
 	)}
@@ -66,11 +69,14 @@ func (p *reader) read(ctx context.Context, queries []query) ([]scaling.Outcome, 
 	go func() {
 		defer cancel()
 		defer release()
+		var results []result
 		if cluster, ok := client.conn.(*redis.ClusterClient); ok {
-			done <- client.nodes.fetch(ctx, cluster, queries)
-			return
+			results = client.nodes.fetch(ctx, cluster, queries)
+		} else {
+			results = fetchGuarded(ctx, client.breaker, client.conn, queries)
 		}
-		done <- fetchGuarded(ctx, client.breaker, client.conn, queries)
+		client.verifyLags(ctx, queries, results)
+		done <- results
 	}()
 	select {
 	case results := <-done:
@@ -128,9 +134,9 @@ func (c *connection) outcomes(queries []query, results []result) []scaling.Outco
 	for i, a := range results {
 		switch {
 		case a.err != nil:
-			outcomes[i].Err = a.err
+			outcomes[i].Err = queries[i].explainLogin(a.err)
 		case a.number != absent:
-			outcomes[i].Value = float64(a.number)
+			outcomes[i] = scaling.Outcome{Value: float64(a.number), Note: a.note}
 			c.existed.Put(queries[i], struct{}{})
 		default:
 			if _, existed := c.existed.Get(queries[i]); !existed {
@@ -139,50 +145,6 @@ func (c *connection) outcomes(queries []query, results []result) []scaling.Outco
 		}
 	}
 	return outcomes
-}
-
-type result struct {
-	number int64
-	err    error
-}
-
-// ask runs all scripts in one round trip, and in another those that the server did not know
-// yet, or that the user may only send whole: KEDA's scaler needs EVAL and no EVALSHA.
-func fetch(ctx context.Context, conn redis.UniversalClient, queries []query) []result {
-	results := run(ctx, conn, queries, (*redis.Script).EvalSha)
-	var unknown []query
-	var at []int
-	for i, a := range results {
-		if redis.HasErrorPrefix(a.err, "NOSCRIPT") || redis.HasErrorPrefix(a.err, "NOPERM") {
-			unknown, at = append(unknown, queries[i]), append(at, i)
-		}
-	}
-	if len(unknown) > 0 {
-		for i, a := range run(ctx, conn, unknown, (*redis.Script).Eval) {
-			results[at[i]] = a
-		}
-	}
-	return results
-}
-
-type runScript func(*redis.Script, context.Context, redis.Scripter, []string, ...any) *redis.Cmd
-
-func run(ctx context.Context, conn redis.UniversalClient, queries []query, script runScript) []result {
-	pipe := conn.Pipeline()
-	replies := make([]*redis.Cmd, len(queries))
-	for i, q := range queries {
-		replies[i] = script(q.number.script, ctx, pipe, []string{q.key}, q.group)
-	}
-	_, execErr := pipe.Exec(ctx)
-	results := make([]result, len(queries))
-	for i, reply := range replies {
-		if reply.Err() == nil && reply.Val() == nil { // it never left: no login, for one
-			results[i].err = cmp.Or(execErr, scaling.ErrNoData)
-			continue
-		}
-		results[i].number, results[i].err = reply.Int64()
-	}
-	return results
 }
 
 func newBreaker() *breaker.Breaker {

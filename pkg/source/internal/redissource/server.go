@@ -51,41 +51,48 @@ type endpoint struct {
 
 var (
 	addressKey = metadata.Key{
-		Name: "address", Aliases: []string{"addresses"}, Format: "host:port, or several separated by commas",
+		Name: "address", Auth: metadata.AuthBeforeEnv, Aliases: []string{"addresses"}, Format: "host:port, or several separated by commas",
 		Meaning: "Server address, or the addresses of cluster nodes or sentinels. Standalone Redis uses the first.",
 	}
 	hostKey = metadata.Key{
-		Name: "host", Aliases: []string{"hosts"}, Format: "a host name or IP address, or a comma-separated list with one per port",
+		Name: "host", Auth: metadata.AuthAfterEnv, Aliases: []string{"hosts"}, Format: "a host name or IP address, or a comma-separated list with one per port",
 		Meaning: "Server host. Use with port instead of address.",
 	}
 	portKey = metadata.Key{
-		Name: "port", Aliases: []string{"ports"}, Format: "a port from 1 to 65535, or a comma-separated list with one per host",
+		Name: "port", Auth: metadata.AuthAfterEnv, Aliases: []string{"ports"}, Format: "a port from 1 to 65535, or a comma-separated list with one per host",
 		Meaning: "Server port. Use with host instead of address.",
 	}
 	databaseKey = metadata.Key{
 		Name: "databaseIndex", Kind: metadata.Whole, Range: metadata.Range{Min: 0, Max: 1_000_000}, Default: "0",
 		Meaning: "Database number.",
 	}
-	usernameKey = metadata.Key{Name: "username", Secret: true, Meaning: "ACL user. If unset, the default user."}
-	passwordKey = metadata.Key{Name: "password", Secret: true, Meaning: "Redis password."}
+	usernameKey = metadata.Key{Name: "username", Auth: metadata.AuthAfterEnv, Secret: true, Meaning: "ACL user. If unset, the default user."}
+	passwordKey = metadata.Key{Name: "password", Auth: metadata.AuthAfterEnv, Secret: true, Meaning: "Redis password."}
 	tlsKey      = metadata.Key{
 		Name: "source.enableTLS", Kind: metadata.Flag, Default: "false",
 		Meaning: "Connect to Redis over TLS.",
 	}
+	authTLSKey = metadata.Key{
+		Name: "tls", Auth: metadata.AuthBeforeEnv, Format: "enable or disable",
+		Meaning: "The TriggerAuthentication parameter that replaces source.enableTLS. Ignored in metadata.",
+	}
 	masterKey = metadata.Key{
-		Name: "sentinelMaster", Required: true,
+		Name: "sentinelMaster", Auth: metadata.AuthBeforeEnv, Required: true,
 		Meaning: "Name of the primary that the sentinels monitor.",
 	}
-	sentinelUsernameKey = metadata.Key{Name: "sentinelUsername", Secret: true, Meaning: "ACL user for the sentinels."}
-	sentinelPasswordKey = metadata.Key{Name: "sentinelPassword", Secret: true, Meaning: "Password for the sentinels."}
+	sentinelUsernameKey = metadata.Key{Name: "sentinelUsername", Auth: metadata.AuthBeforeEnv, Secret: true, Meaning: "ACL user for the sentinels."}
+	sentinelPasswordKey = metadata.Key{Name: "sentinelPassword", Auth: metadata.AuthBeforeEnv, Secret: true, Meaning: "Password for the sentinels."}
 
 	// scalerTLSKey is KEDA's own: the connection from KEDA to this scaler.
-	scalerTLSKey = metadata.Key{Name: "enableTLS"}
+	scalerTLSKey = metadata.Key{Name: "enableTLS", Kind: metadata.Flag}
 )
 
 // connectionKeys are the keys that say where the server is.
 func connectionKeys(t topology) []metadata.Key {
-	keys := []metadata.Key{addressKey, hostKey, portKey, databaseKey, usernameKey, passwordKey, tlsKey, tlsconfig.InsecureKey, tlsconfig.CAKey, tlsconfig.CertKey, tlsconfig.KeyKey}
+	keys := []metadata.Key{
+		addressKey, hostKey, portKey, databaseKey, usernameKey, passwordKey, tlsKey, authTLSKey,
+		tlsconfig.InsecureKey, tlsconfig.CAKey, tlsconfig.CertKey, tlsconfig.KeyKey, tlsconfig.KeyPasswordKey,
+	}
 	if t == sentinel {
 		keys = append(keys, masterKey, sentinelUsernameKey, sentinelPasswordKey)
 	}
@@ -99,14 +106,14 @@ func parseServer(m *metadata.Map, t topology) unique.Handle[endpoint] {
 		database: int(m.Whole(databaseKey)),
 		username: m.Text(usernameKey),
 		password: m.Text(passwordKey),
-		tls:      m.Flag(tlsKey),
-		trust:    tlsconfig.Settings{CA: m.Text(tlsconfig.CAKey), Cert: m.Text(tlsconfig.CertKey), Key: m.Text(tlsconfig.KeyKey), Insecure: m.Flag(tlsconfig.InsecureKey)},
+		tls:      parseTLSEnabled(m),
+		trust:    tlsconfig.Settings{CA: m.Text(tlsconfig.CAKey), Cert: m.Text(tlsconfig.CertKey), Key: tlsconfig.PrivateKey(m), Insecure: m.Flag(tlsconfig.InsecureKey)},
 	}
 	if s.trust.CA != "" && s.trust.Insecure { // as in KEDA
 		m.Warn("source.unsafeSsl: certificate verification is off, so ca is ignored")
 	}
-	if s.tls && !m.Has(tlsconfig.InsecureKey) && m.Flag(metadata.Key{Name: "unsafeSsl", Kind: metadata.Flag}) {
-		m.Warn("unsafeSsl: applies to the connection from KEDA to Dashpot; for the connection to Redis set source.unsafeSsl")
+	if s.tls {
+		tlsconfig.WarnMisplaced(m)
 	}
 	if !s.tls && s.trust != (tlsconfig.Settings{Insecure: s.trust.Insecure}) {
 		m.Warn("source.enableTLS: not set, so ca, cert and key are ignored")
@@ -114,9 +121,6 @@ func parseServer(m *metadata.Map, t topology) unique.Handle[endpoint] {
 	s.trust.Validate(m)
 	if t == sentinel {
 		s.master, s.sentinelUsername, s.sentinelPassword = m.Text(masterKey), m.Text(sentinelUsernameKey), m.Text(sentinelPasswordKey)
-	}
-	if m.Has(scalerTLSKey) && !m.Has(tlsKey) {
-		m.Warn("enableTLS: applies to the connection from KEDA to Dashpot; for the connection to Redis set source.enableTLS")
 	}
 	if t == cluster && s.database != 0 {
 		m.Warn("databaseIndex: ignored, a cluster has only database 0")
@@ -136,6 +140,23 @@ func parseServer(m *metadata.Map, t topology) unique.Handle[endpoint] {
 		string(s.topology), s.username, s.password, s.sentinelUsername, s.sentinelPassword,
 		strconv.FormatBool(s.tls), s.trust.Fingerprint())
 	return unique.Make(s)
+}
+
+func parseTLSEnabled(m *metadata.Map) bool {
+	mode := m.AuthParameter(authTLSKey.Name)
+	switch {
+	case m.Has(tlsKey):
+		return m.Flag(tlsKey)
+	case mode == "enable", mode == "disable":
+		return mode == "enable"
+	case mode != "":
+		m.Problem(authTLSKey, "")
+	case m.Flag(scalerTLSKey):
+		m.Warn("enableTLS: applies to the connection from KEDA to Dashpot; for the connection to Redis set source.enableTLS")
+	default:
+		driver.WarnUnused(m, "set it in a TriggerAuthentication, or set source.enableTLS", authTLSKey)
+	}
+	return false
 }
 
 // parseAddresses reads address, and host with port, which add to it.

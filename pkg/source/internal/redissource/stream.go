@@ -1,6 +1,10 @@
 package redissource
 
 import (
+	"cmp"
+	"strconv"
+	"time"
+
 	"github.com/redis/go-redis/v9"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
@@ -9,83 +13,34 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 )
 
-// The scripts begin by asking for the type: a stream that does not exist is an empty
-// one, but anything else under its name is an error.
-const streamOnly = `
-local kind = redis.call('TYPE', KEYS[1]).ok
-if kind == 'none' then
-  return -1
-end
-if kind ~= 'stream' then
-  return redis.error_reply('WRONGTYPE key is a ' .. kind .. ', not a stream')
-end
-`
+var streamLength = &measure{title: "stream %s length", start: func(q query) step {
+	return step{command: []any{"xlen", q.key}, next: func(reply *redis.Cmd) step {
+		length, err := reply.Int64()
+		return finish(cmp.Or(length, absent), err) // XLEN cannot tell empty from missing
+	}}
+}}
 
-var streamLength = &redisNumber{
-	title:  "stream %s length",
-	script: redis.NewScript(streamOnly + `return redis.call('XLEN', KEYS[1])`),
-}
-
-// streamPending fails where the group does not exist, as in KEDA: without a group
-// nothing will ever be pending, and 0 would hide that.
-var streamPending = &redisNumber{
-	title: "stream %s pending in group %s",
-	script: redis.NewScript(streamOnly + `
-local pending = redis.pcall('XPENDING', KEYS[1], ARGV[1])
-if pending.err then
-  return pending
-end
-return pending[1]
-`),
-}
-
-// streamLag reads how many entries the group has not been given yet.
-//
-// Redis reports that number since 7.0, but as nil after some deletions, and in many
-// releases also wrongly (redis#13337, redis#13957): an entry that is deleted or
-// trimmed before the group reads it is counted for ever after, and a lag that never
-// returns to 0 keeps a workload from sleeping. So the entries after the last
-// delivered one are counted: exactly up to 100. Beyond that the reported lag is
-// taken, cut to the stream's length, which it cannot exceed. Where none is reported,
-// counting goes on to 10,000, and that is the answer for anything longer.
-//
-// Each page starts at the last entry seen and skips it, because an exclusive start
-// needs Redis 6.2.
-var streamLag = &redisNumber{
-	title: "stream %s lag of group %s",
-	script: redis.NewScript(streamOnly + `
-local last, lag
-for _, fields in ipairs(redis.call('XINFO', 'GROUPS', KEYS[1])) do
-  local group = {}
-  for i = 1, #fields, 2 do
-    group[fields[i]] = fields[i + 1]
-  end
-  if group.name == ARGV[1] then
-    last, lag = group['last-delivered-id'], group.lag
-  end
-end
-local length = redis.call('XLEN', KEYS[1])
-if not last then
-  return length
-end
-local count = 0
-while count < 100 or (not lag and count < 10000) do
-  local page = redis.call('XRANGE', KEYS[1], last, '+', 'COUNT', 101)
-  count = count + #page
-  if page[1] and page[1][1] == last then
-    count = count - 1
-  end
-  if #page < 101 then
-    return count
-  end
-  last = page[#page][1]
-end
-if not lag then
-  return count
-end
-return math.max(count, math.min(lag, length))
-`),
-}
+// streamPending fails if the stream exists without the group: nothing would ever be pending,
+// and 0 would hide that.
+var streamPending = &measure{title: "stream %s pending in group %s", start: func(q query) step {
+	return step{command: []any{"xpending", q.key, q.group}, next: func(reply *redis.Cmd) step {
+		summary, err := reply.Slice()
+		if redis.HasErrorPrefix(err, "NOGROUP") {
+			return step{command: []any{"type", q.key}, next: func(reply *redis.Cmd) step {
+				if reply.Val() == "none" {
+					return finish(absent, nil)
+				}
+				return finish(0, err)
+			}}
+		}
+		if len(summary) > 0 {
+			if pending, ok := summary[0].(int64); ok {
+				return finish(pending, nil)
+			}
+		}
+		return finish(0, cmp.Or(err, errMalformed))
+	}}
+}}
 
 var (
 	streamKey = metadata.Key{
@@ -100,21 +55,21 @@ var (
 	pendingKey      = driver.TargetKey("pendingEntriesCount", "Target unacknowledged entries per replica. Used with consumerGroup unless lagCount is set.")
 	lagKey          = metadata.Key{
 		Name: "lagCount", Kind: metadata.Number, Range: metadata.Range{Min: 0.001, Max: driver.MaxTarget},
-		Meaning: "Target undelivered entries per replica. Requires consumerGroup.",
+		Meaning: "Target undelivered entries per replica. Requires consumerGroup. 0 means unset.",
 	}
 	lagActivationKey = driver.ActivationKey("activationLagCount")
 )
 
 // streamType is KEDA's redis-streams, redis-cluster-streams and
 // redis-sentinel-streams.
-func streamType(t topology) driver.Type {
+func streamType(t topology, timeout time.Duration) driver.Type {
 	return driver.Type{
 		Name:     "redis" + string(t) + "-streams",
 		Keys:     append([]metadata.Key{streamKey, groupKey, lagKey, pendingKey, streamLengthKey, lagActivationKey}, connectionKeys(t)...),
 		Interval: interval,
 		Parse: func(m *metadata.Map) (scaling.Trigger, string) {
 			figure, perReplica := streamNumber(m)
-			q := newQuery(parseServer(m, t), figure, m.Text(streamKey), m.Text(groupKey))
+			q := query{measure: figure, key: m.Text(streamKey), group: m.Text(groupKey), timeout: timeout}.parse(m, t)
 			return scaling.Trigger{
 				Target:     perReplica,
 				Activation: driver.Number(m, lagActivationKey),
@@ -124,19 +79,17 @@ func streamType(t topology) driver.Type {
 	}
 }
 
-// streamNumber decides what is read, as KEDA does: without a group the length, with
-// one its lag if lagCount is given, else what it has pending. Targets of the others
-// are read too, so that a wrong value is found, and do nothing.
-func streamNumber(m *metadata.Map) (*redisNumber, algorithm.Milli) {
-	length, pending, lag := driver.Target(m, streamLengthKey), driver.Target(m, pendingKey), driver.Target(m, lagKey)
+// streamNumber selects the measure as KEDA does, and ignores the targets of the others.
+func streamNumber(m *metadata.Map) (*measure, algorithm.Milli) {
+	lag, err := strconv.ParseFloat(m.Text(lagKey), 64)
 	switch {
 	case !m.Has(groupKey):
 		driver.WarnUnused(m, "without consumerGroup, streamLength is the target", pendingKey, lagKey)
-		return streamLength, length
-	case m.Has(lagKey):
+		return streamLength, driver.Target(m, streamLengthKey)
+	case m.Has(lagKey) && (lag != 0 || err != nil):
 		driver.WarnUnused(m, "with consumerGroup and lagCount, lagCount is the target", pendingKey, streamLengthKey)
-		return streamLag, lag
+		return streamLag, driver.Target(m, lagKey)
 	}
 	driver.WarnUnused(m, "with consumerGroup and without lagCount, pendingEntriesCount is the target", streamLengthKey)
-	return streamPending, pending
+	return streamPending, driver.Target(m, pendingKey)
 }

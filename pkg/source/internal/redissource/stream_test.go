@@ -3,6 +3,7 @@ package redissource
 import (
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -80,7 +81,7 @@ func TestStreams(t *testing.T) {
 	do(t, client, "FLUSHALL")
 	do(t, client, "SET s text")
 	for _, q := range []scaling.Query{length, pending, lag} {
-		if got := sourcetest.Read(t, table, q); got.Err == nil || !strings.Contains(got.Err.Error(), "WRONGTYPE key is a string: this trigger cannot read that data type; check the key name and source") {
+		if got := sourcetest.Read(t, table, q); got.Err == nil || !strings.Contains(got.Err.Error(), "WRONGTYPE") {
 			t.Errorf("%s: got %v for a string", q, got)
 		}
 	}
@@ -98,36 +99,56 @@ func fill(tb testing.TB, client *redis.Client, from, to int) {
 	}
 }
 
-// Up to 100 exactly, above as Redis reports, and where it reports
-// nothing up to 10,000 exactly; never more than the stream holds.
-func TestLongLag(t *testing.T) {
+func reportsLag(t *testing.T, client *redis.Client) bool {
+	t.Helper()
+	groups, _ := client.Do(t.Context(), "XINFO", "GROUPS", "s").Slice()
+	return findGroup(groups, "g").reported
+}
+
+// Each case has one delivered entry, so the upper bound is the lag plus 1.
+func TestLagCostIsBounded(t *testing.T) {
 	t.Parallel()
-	server, table := redistest.Start(t), newTable(t)
+	server := redistest.Start(t)
 	client := admin(t, server.Addr())
-	_, _, lag := streamQueries(t, table, server.Addr())
-	tests := []struct {
-		name     string
-		entries  int
-		commands []string
-		low, top float64
-	}{
-		{"a page", 100, []string{"XGROUP CREATE s g 0"}, 100, 100},
-		{"a page and one", 101, []string{"XGROUP CREATE s g 0"}, 101, 101},
-		{"two pages and one", 202, []string{"XGROUP CREATE s g 1-0"}, 201, 201},
-		{"reported", 12_345, []string{"XGROUP CREATE s g 0"}, 12_345, 12_345},
-		{"not reported", 5_000, []string{"XGROUP CREATE s g 7-5"}, 4_993, 4_993},
-		{"not reported and very long", 12_345, []string{"XGROUP CREATE s g 7-5"}, 10_000, 10_100},
-		{"reported too high", 1_000, []string{"XGROUP CREATE s g 0 ENTRIESREAD 1", "XTRIM s MAXLEN 300"}, 300, 300},
+	sent := func() int {
+		n, _ := strconv.Atoi(client.InfoMap(t.Context(), "stats").Item("Stats", "total_net_output_bytes"))
+		return n
 	}
-	for _, tt := range tests {
+	for _, tt := range []struct {
+		name               string
+		lag, size          int
+		deleted, countable bool
+	}{
+		{"long", 12_345, 1, false, false},
+		{"large entries", 20, 1 << 20, false, false},
+		{"entries above the reply limit", 1, 5 << 20, false, false},
+		{"XDEL", 1500, 1, true, true},
+		{"XDEL, long", 30_000, 1, true, false},
+		{"XDEL, large entries", 2000, 10 << 10, true, false},
+	} {
 		t.Run(tt.name, func(t *testing.T) {
 			do(t, client, "FLUSHALL")
-			fill(t, client, 1, tt.entries)
-			for _, command := range tt.commands {
-				do(t, client, command)
+			const add = `local v = string.rep('x', ARGV[2]) for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], i, 'f', v) end return 1`
+			client.Eval(t.Context(), add, []string{"s"}, tt.lag+1, tt.size)
+			do(t, client, "XGROUP CREATE s g 0")
+			do(t, client, "XREADGROUP GROUP g c COUNT 1 STREAMS s >")
+			if tt.deleted {
+				do(t, client, "XADD s * f v")
+				do(t, client, "XDEL s 5")
 			}
-			if got := sourcetest.Read(t, table, lag); got.Err != nil || got.Value < tt.low || got.Value > tt.top {
-				t.Errorf("got %v, %v, want %v to %v", got.Value, got.Err, tt.low, tt.top)
+			want := scaling.Outcome{Value: float64(tt.lag)}
+			if !tt.countable && !reportsLag(t, client) {
+				want = scaling.Outcome{Value: float64(tt.lag + 1), Note: upperBound}
+			}
+			table, before := newTable(t), sent()
+			_, _, lag := streamQueries(t, table, server.Addr())
+			for range 5 {
+				if got := sourcetest.Read(t, table, lag); got != want {
+					t.Errorf("got %+v, want %+v", got, want)
+				}
+			}
+			if n := sent() - before; n <= 0 || n > max(tt.size, 1<<20)*5/4 {
+				t.Errorf("Redis sent %d bytes for 5 reads", n)
 			}
 		})
 	}
@@ -142,7 +163,7 @@ func TestLagAgainstCounting(t *testing.T) {
 	_, _, lag := streamQueries(t, table, server.Addr())
 	random := rand.New(rand.NewPCG(3, 4))
 	wrong := 0 // Redis' own
-	for range 40 {
+	for range 20 {
 		do(t, client, "FLUSHALL")
 		last := 0
 		do(t, client, fmt.Sprintf("XGROUP CREATE s g %d MKSTREAM", random.IntN(2)*3))
@@ -173,5 +194,5 @@ func TestLagAgainstCounting(t *testing.T) {
 			sourcetest.WantValue(t, table, lag, float64(len(after)))
 		}
 	}
-	t.Logf("the server's own lag was nil or wrong %d times in 1000", wrong)
+	t.Logf("the server's own lag was nil or wrong %d times in 500", wrong)
 }

@@ -120,3 +120,14 @@ func Merge(all ...map[string]string) map[string]string {
 	}
 	return merged
 }
+
+// QueryWithAuth is Query with the parameters of a TriggerAuthentication. Warnings fail the test.
+func QueryWithAuth(tb testing.TB, table Table, triggerType string, given, params map[string]string) scaling.Query {
+	tb.Helper()
+	m := metadata.NewWithAuth(given, metadata.Auth{Name: `TriggerAuthentication "login"`, Params: params})
+	trigger, _, _ := table.Parse(triggerType, m)
+	if m.Err() != nil || len(m.Warnings()) > 0 {
+		tb.Fatal(m.Err(), m.Warnings())
+	}
+	return trigger.Query
+}

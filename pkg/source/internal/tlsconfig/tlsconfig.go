@@ -13,10 +13,11 @@ import (
 
 // The TLS keys of all sources.
 var (
-	CAKey       = metadata.Key{Name: "ca", Format: "certificates in PEM", Secret: true, Meaning: "CA certificates to trust in addition to the system's."}
-	CertKey     = metadata.Key{Name: "cert", Format: "a PEM certificate that matches key", Secret: true, Meaning: "Client certificate for mTLS. HTTP sources also need authModes tls."}
-	KeyKey      = metadata.Key{Name: "key", Format: "a private key in PEM", Secret: true, Meaning: "Private key for cert."}
-	InsecureKey = metadata.Key{
+	CAKey          = metadata.Key{Name: "ca", Auth: metadata.AuthBeforeEnv, Format: "certificates in PEM", Secret: true, Meaning: "CA certificates to trust in addition to the system's."}
+	CertKey        = metadata.Key{Name: "cert", Aliases: []string{"Cert"}, Auth: metadata.AuthBeforeEnv, Format: "a PEM certificate that matches key", Secret: true, Meaning: "Client certificate for mTLS. HTTP sources also need authModes tls."}
+	KeyKey         = metadata.Key{Name: "key", Auth: metadata.AuthBeforeEnv, Format: "a private key in PEM", Secret: true, Meaning: "Private key for cert."}
+	KeyPasswordKey = metadata.Key{Name: "keyPassword", Auth: metadata.AuthBeforeEnv, Secret: true, Format: "the password of an encrypted PKCS #8 key", Meaning: "Password that decrypts key."}
+	InsecureKey    = metadata.Key{
 		Name: "source.unsafeSsl", Kind: metadata.Flag, Default: "false",
 		Meaning: "Skip verification of the source's certificate.",
 	}
@@ -65,4 +66,11 @@ func (t Settings) Config() (*tls.Config, error) {
 		config.Certificates = []tls.Certificate{pair}
 	}
 	return config, nil
+}
+
+// WarnMisplaced warns if unsafeSsl is probably meant for the source.
+func WarnMisplaced(m *metadata.Map) {
+	if !m.Has(InsecureKey) && m.Flag(metadata.Key{Name: "unsafeSsl", Kind: metadata.Flag}) {
+		m.Warn("unsafeSsl: applies to the connection from KEDA to Dashpot; for the connection to the source set source.unsafeSsl")
+	}
 }
