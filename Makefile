@@ -105,6 +105,9 @@ e2e-full: ## Run e2e with its slow variants, then image-test
 	E2E_FULL=1 $(MAKE) e2e
 	$(MAKE) image-test
 
+e2e-compat: ## Run the main scenarios on Kubernetes 1.30 with KEDA 2.16 (needs micromamba)
+	E2E_CONTROL_PLANE=oldest $(MAKE) e2e SUITES=e2e
+
 image-test: ## Check reproducible builds for all platforms, and the Dockerfile
 	$(E2E) ./test/image -full
 

@@ -49,15 +49,17 @@ func removeScaledObjects(t *testing.T, namespace string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	err := env.cluster.Dynamic.Resource(scaledObjects).Namespace(namespace).
-		DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{})
-	if err != nil {
-		t.Errorf("remove the ScaledObjects: %v", err)
+	for _, kind := range []string{"scaledobjects", "scaledjobs"} {
+		err := env.cluster.Dynamic.Resource(scaledObjects.GroupVersion().WithResource(kind)).Namespace(namespace).
+			DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{})
+		if err != nil {
+			t.Errorf("remove the %s: %v", kind, err)
+		}
 	}
 }
 
 // applyScaled applies a Deployment and its ScaledObject.
-func (k kedaSide) applyScaled(name string, environment []any, triggers ...map[string]any) {
+func (k kedaSide) applyScaled(name string, triggers ...map[string]any) {
 	k.Helper()
 	k.applyObject("apps/v1", "Deployment", name, map[string]any{"spec": map[string]any{
 		"replicas": 0, "selector": map[string]any{"matchLabels": map[string]any{"app": name}},
@@ -65,7 +67,7 @@ func (k kedaSide) applyScaled(name string, environment []any, triggers ...map[st
 			"metadata": map[string]any{"labels": map[string]any{"app": name}},
 			"spec": map[string]any{
 				"nodeName":   cluster.NodeName,
-				"containers": []any{map[string]any{"name": "worker", "image": "worker", "env": environment}},
+				"containers": []any{map[string]any{"name": "worker", "image": "worker"}},
 			},
 		},
 	}})

@@ -8,6 +8,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"testing"
 	"time"
@@ -100,11 +101,22 @@ func (p *pair) killBoth(t *testing.T) {
 }
 
 func TestScenarios(t *testing.T) {
-	runAll(t, 2*time.Second, map[string]func(*testing.T){
-		"push activates between polls":       testPushActivates,
-		"pass-through as KEDA's own":         testPassThroughAsKEDA,
-		"exact count and both cooldowns":     testExactCount,
-		"one pod per 15s":                    testOnePodPer15s,
+	scenarios := map[string]func(*testing.T){
+		"push activates between polls":   testPushActivates,
+		"pass-through as KEDA's own":     testPassThroughAsKEDA,
+		"exact count and both cooldowns": testExactCount,
+		"one pod per 15s":                testOnePodPer15s,
+		"examples apply":                 testExamplesApply,
+		"bounds within the tolerance":    testBoundsWithinTolerance,
+		"parity: TriggerAuthentication":  asKEDA(testTriggerAuthentication),
+		"parity: metricType Value":       asKEDA(testMetricTypeValue),
+		"parity: ScaledJob":              asKEDA(testScaledJob),
+	}
+	if env.cluster.Binaries.Oldest {
+		runAll(t, 2*time.Second, scenarios)
+		return
+	}
+	maps.Copy(scenarios, map[string]func(*testing.T){
 		"one pod per 15s, replicas killed":   testOnePodPer15sKilled,
 		"dip inside the window":              testDip,
 		"dip inside the window, killed":      testDipKilled,
@@ -117,7 +129,6 @@ func TestScenarios(t *testing.T) {
 		"FLUSHALL wakes nothing":             testFlushAll,
 		"objects made again":                 testObjectsMadeAgain,
 		"objects made again, scalers killed": testObjectsMadeAgainKilled,
-		"examples apply":                     testExamplesApply,
 		"prometheus as KEDA's own":           testPrometheusAsKEDA,
 		"two prometheus queries":             testTwoPromQueries,
 		"metrics-api as KEDA's own":          testMetricsAPIAsKEDA,
@@ -127,7 +138,11 @@ func TestScenarios(t *testing.T) {
 		"a password that changes":            testPasswordChanges,
 		"mutual TLS":                         testMutualTLS,
 		"certificates rotate":                testRotation,
+		"parity: fallback":                   asKEDA(testFallback),
+		"parity: read-only Redis user":       asKEDA(testReadOnlyUser),
+		"parity: 4-second source":            asKEDA(testSlowSource),
 	})
+	runAll(t, 2*time.Second, scenarios)
 	if scenario.Full() {
 		runAll(t, 15*time.Second, map[string]func(*testing.T){
 			"one pod per 15s":            testOnePodPer15s,

@@ -21,14 +21,13 @@ func testPrometheusAsKEDA(t *testing.T) {
 	testTwins(t, "prometheus", promCases(startPromServers(t)))
 }
 
-// testTwoPromQueries: two queries of one object are two metrics with their own values
-// (C28 e).
+// testTwoPromQueries: two queries of one object are two metrics with their own values.
 func testTwoPromQueries(t *testing.T) {
 	server := prometest.Start(t)
 	server.Set("jobs", 41.5)
 	server.Set("orders", 2)
 	k := newKedaSide(t, "prometheus")
-	k.applyScaled("two", nil,
+	k.applyScaled("two",
 		externalTrigger("prometheus", promMetadata(server.URL(), "jobs")),
 		externalTrigger("prometheus", promMetadata(server.URL(), "orders")))
 	k.await("two", "s0-prometheus", "41500m")

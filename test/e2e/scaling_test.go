@@ -60,6 +60,19 @@ func testExactCount(t *testing.T) {
 	}
 }
 
+// testBoundsWithinTolerance needs steps of 5 %, which the HPA's default tolerance ignores
+// unless the metric value lies beyond the bound.
+func testBoundsWithinTolerance(t *testing.T) {
+	w := newWorkload(t, env.pair, 19)
+	w.Queue("jobs", 1000)
+	o := stabilised(w.dashpot("jobs", map[string]string{"behavior": jumpUp + "\nscaleDown: {stabilizationWindowSeconds: 0}"}))
+	o.min, o.behavior = 19, withoutTolerance(o.behavior)
+	w.apply(o)
+	w.Await(20, time.Minute)
+	w.Queue("jobs", 0)
+	w.Await(19, time.Minute)
+}
+
 // glide takes a workload from 6 replicas to 0 by one pod per 15 s.
 func glide(t *testing.T, p *pair, disturb func()) {
 	w := newWorkload(t, p, 6)

@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"maps"
-	"strings"
 	"testing"
 )
 
@@ -16,7 +15,7 @@ type twinCase struct {
 	name string
 	// metadata is that of both, ours and keda what each needs besides.
 	metadata, ours, keda map[string]string
-	// secret is given to KEDA by a TriggerAuthentication, and to us by FromEnv.
+	// secret is given to both by a TriggerAuthentication.
 	secret map[string]string
 	// value is the metric's value at KEDA's adapter, in both cases; or failure.
 	value string
@@ -79,22 +78,21 @@ func (w *twins) ours() string   { return w.name + "-ours" }
 func (w *twins) apply() {
 	w.Helper()
 	var parameters []any
-	environment, fromEnv := []any{}, map[string]string{}
-	for key, value := range w.secret {
+	for key := range w.secret {
 		parameters = append(parameters, map[string]any{"parameter": key, "name": w.name, "key": key})
-		environment = append(environment, map[string]any{"name": "SECRET_" + strings.ToUpper(key), "value": value})
-		fromEnv[key+"FromEnv"] = "SECRET_" + strings.ToUpper(key)
 	}
 	theirs := map[string]any{"type": w.kind, "metadata": merged(w.metadata, w.keda)}
+	ours := externalTrigger(w.kind, merged(w.metadata, w.twinCase.ours))
 	if len(w.secret) > 0 {
 		w.applyObject("v1", "Secret", w.name, map[string]any{"stringData": w.secret})
 		w.applyObject("keda.sh/v1alpha1", "TriggerAuthentication", w.name, map[string]any{
 			"spec": map[string]any{"secretTargetRef": parameters},
 		})
 		theirs["authenticationRef"] = map[string]any{"name": w.name}
+		ours["authenticationRef"] = theirs["authenticationRef"]
 	}
-	w.applyScaled(w.theirs(), nil, theirs)
-	w.applyScaled(w.ours(), environment, externalTrigger(w.kind, merged(w.metadata, w.twinCase.ours, fromEnv)))
+	w.applyScaled(w.theirs(), theirs)
+	w.applyScaled(w.ours(), ours)
 }
 
 // externalTrigger is a trigger of ours of some type.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -32,15 +33,30 @@ type object struct {
 	// behavior is the HPA's, as YAML; empty for the cluster's default.
 	behavior string
 	triggers []trigger
+	// fields are added to the spec.
+	fields map[string]any
 }
 
 type trigger struct {
 	kind     string
 	metadata map[string]string
+	// fields are set next to type and metadata.
+	fields map[string]any
+}
+
+func (t trigger) manifest() map[string]any {
+	m := map[string]any{"type": t.kind, "metadata": t.metadata}
+	maps.Copy(m, t.fields)
+	return m
 }
 
 // transparent is the behavior of an HPA that passes counts on untouched.
 var transparent = scaling.TransparentBehavior
+
+// withoutTolerance removes the field that older HPAs and ScaledObjects reject.
+func withoutTolerance(behavior string) string {
+	return strings.ReplaceAll(behavior, `tolerance: "0"`, "")
+}
 
 // newWorkload makes a Deployment with a number of replicas and an empty queue.
 func newWorkload(t *testing.T, p *pair, replicas int32) *workload {
@@ -62,12 +78,12 @@ func (w *workload) dashpot(list string, metadata map[string]string) trigger {
 	for k, v := range metadata {
 		all[k] = v
 	}
-	return trigger{"external-push", all}
+	return trigger{kind: "external-push", metadata: all}
 }
 
 // keda is KEDA's own trigger on the same list.
 func (w *workload) keda(list string) trigger {
-	return trigger{"redis", map[string]string{"address": w.Redis.Addr(), "listName": list, "listLength": "5"}}
+	return trigger{kind: "redis", metadata: map[string]string{"address": w.Redis.Addr(), "listName": list, "listLength": "5"}}
 }
 
 // apply applies a ScaledObject.
@@ -78,6 +94,9 @@ func (w *workload) apply(o object) {
 		"minReplicaCount": o.min, "maxReplicaCount": o.max,
 		"pollingInterval": o.polling, "cooldownPeriod": o.cooldown,
 	}
+	if env.cluster.Binaries.Oldest {
+		o.behavior = withoutTolerance(o.behavior)
+	}
 	if o.behavior != "" {
 		config := map[string]any{}
 		if err := yaml.Unmarshal([]byte(o.behavior), &config); err != nil {
@@ -87,9 +106,10 @@ func (w *workload) apply(o object) {
 	}
 	var triggers []any
 	for _, t := range o.triggers {
-		triggers = append(triggers, map[string]any{"type": t.kind, "metadata": t.metadata})
+		triggers = append(triggers, t.manifest())
 	}
 	spec["triggers"] = triggers
+	maps.Copy(spec, o.fields)
 	manifest, err := yaml.Marshal(map[string]any{
 		"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject",
 		"metadata": map[string]any{"name": scenario.Worker}, "spec": spec,

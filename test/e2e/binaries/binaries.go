@@ -25,6 +25,8 @@ type Set struct {
 	KwokStages []string
 	// KedaCRDs is one file with KEDA's custom resource definitions.
 	KedaCRDs string
+	// Oldest is set for the oldest supported versions of Kubernetes and KEDA.
+	Oldest bool
 }
 
 // Logf tells of progress; t.Logf and log.Printf are such functions.
@@ -37,11 +39,11 @@ const variantVariable = "E2E_CONTROL_PLANE"
 // one builds and the others wait.
 //
 // With E2E_CONTROL_PLANE=optimized, KEDA is compiled with the compiler's defaults, which a
-// fair benchmark needs.
+// fair benchmark needs. E2E_CONTROL_PLANE=oldest selects the oldest supported versions.
 func Ensure(ctx context.Context, logf Logf) (Set, error) {
 	variant := os.Getenv(variantVariable)
-	if variant != "" && variant != "optimized" {
-		return Set{}, fmt.Errorf("unknown %s %q: use optimized, or leave it unset", variantVariable, variant)
+	if variant != "" && variant != "optimized" && variant != "oldest" {
+		return Set{}, fmt.Errorf("unknown %s %q: use optimized or oldest, or leave it unset", variantVariable, variant)
 	}
 	root, err := modulesDir(ctx)
 	if err != nil {
@@ -51,7 +53,11 @@ func Ensure(ctx context.Context, logf Logf) (Set, error) {
 	if err := set.addKubernetes(ctx, logf, filepath.Join(root, "kubernetes")); err != nil {
 		return Set{}, err
 	}
-	err = set.addKEDA(ctx, logf, filepath.Join(root, "keda"), variant == "optimized")
+	if variant == "oldest" {
+		err = set.useOldest(ctx, logf)
+	} else {
+		err = set.addKEDA(ctx, logf, filepath.Join(root, "keda"), variant == "optimized")
+	}
 	return set, err
 }
 

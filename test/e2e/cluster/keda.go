@@ -44,7 +44,7 @@ func (c *Cluster) startKeda(ctx context.Context) error {
 		fmt.Sprintf("--port=%d", c.ports.adapterMetrics),
 		"--cert-dir=" + c.pki(""),
 		"--tls-cert-file=" + c.pki("tls.crt"), "--tls-private-key-file=" + c.pki("tls.key"),
-		"--metrics-service-address=" + grpc, "--zap-log-level=info",
+		"--metrics-service-address=" + grpc,
 	}, env...)
 	if err != nil {
 		return err
