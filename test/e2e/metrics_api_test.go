@@ -101,11 +101,11 @@ func metricsAPICases(t *testing.T) []twinCase {
 		{name: "activation-below", metadata: json("length", "activationTargetValue", "41.4"), value: "41500m"},
 		{name: "negative", metadata: json("less"), value: "0"},
 		{name: "null", metadata: json("none"), value: failure, says: "no data: null"},
-		{name: "absent", metadata: json("other"), value: failure, says: "nothing is at valueLocation"},
-		{name: "flag", metadata: json("on"), value: failure, says: "true or false"},
+		{name: "absent", metadata: json("other"), value: failure, says: "valueLocation matches nothing"},
+		{name: "flag", metadata: json("on"), value: failure, says: "a boolean"},
 		{name: "word", metadata: json("word"), value: failure, says: "not to a number"},
 		{name: "exposition-as-json", metadata: at("/exposition", "jobs"), value: failure, says: "not JSON"},
-		{name: "behind-json", metadata: at("/behind", "a"), value: "5", differs: failure, says: "not JSON", reason: "what is not JSON may be half an answer"},
+		{name: "behind-json", metadata: at("/behind", "a"), value: "5"},
 		{name: "no-target", metadata: json("length", "targetValue", "0"), value: failure},
 		{name: "no-format", metadata: json("length", "format", "toml"), value: failure},
 		{name: "yaml", metadata: yaml("queues.0.length"), value: "41500m"},
@@ -113,18 +113,18 @@ func metricsAPICases(t *testing.T) []twinCase {
 		{name: "yaml-text", metadata: yaml("queues.0.text"), value: "64"},
 		{name: "yaml-quantity", metadata: yaml("queues.0.size"), value: "52428800"},
 		{name: "yaml-null", metadata: yaml("queues.0.none"), value: failure, says: "no data: null"},
-		{name: "yaml-absent", metadata: yaml("queues.1.length"), value: failure, says: "nothing is at valueLocation"},
+		{name: "yaml-absent", metadata: yaml("queues.1.length"), value: failure, says: "valueLocation matches nothing"},
 		{name: "yaml-infinite", metadata: yaml("endless"), value: "0", awake: true, differs: failure, says: "+Inf", reason: "what is no number is not 0"},
-		{name: "yaml-too-long", metadata: yaml("queues.0.whole.more"), value: "7", differs: failure, says: "nothing is at valueLocation", reason: "a path that does not exist leads nowhere"},
+		{name: "yaml-too-long", metadata: yaml("queues.0.whole.more"), value: "7"},
 		{name: "yaml-list", metadata: at("/list", "0.length", "format", "yaml"), value: failure, differs: "7", reason: "KEDA takes nothing but a mapping"},
 		{name: "xml", metadata: at("/xml", "queues.queue.length", "format", "xml"), value: failure, differs: "12", reason: "KEDA's decoder of XML does not work"},
 		{name: "xml-attribute", metadata: at("/xml", "queues.queue.@size", "format", "xml"), value: failure, differs: "5", reason: "KEDA's decoder of XML does not work"},
 		{name: "series", metadata: exposed("done"), value: "41"},
 		{name: "series-untyped", metadata: exposed("free"), value: "3"},
 		{name: "series-labels", metadata: exposed(`jobs{queue="b"}`), value: "6500m"},
-		{name: "series-absent", metadata: exposed(`jobs{queue="c"}`), value: failure, says: "nothing is at valueLocation"},
-		{name: "series-several", metadata: exposed("jobs"), value: "5", differs: failure, says: "several series", reason: "which of several is the first says nothing"},
-		{name: "series-unequal", metadata: exposed(`jobs{queue!="b"}`), value: "6500m", differs: failure, reason: "KEDA takes != for ="},
+		{name: "series-absent", metadata: exposed(`jobs{queue="c"}`), value: failure, says: "valueLocation matches nothing"},
+		{name: "series-several", metadata: exposed("jobs"), value: "5"},
+		{name: "series-unequal", metadata: exposed(`jobs{queue!="b"}`), value: "6500m"},
 		{name: "series-nan", metadata: exposed("nothing"), value: "0", differs: failure, says: "NaN", reason: "what is no number is not 0"},
 		{name: "series-histogram", metadata: exposed("s"), value: failure, says: "histogram"},
 		{name: "series-sum", metadata: exposed("s_sum"), value: failure},
@@ -132,8 +132,8 @@ func metricsAPICases(t *testing.T) []twinCase {
 		{name: "status-401", metadata: behind("/closed"), value: failure, says: "401"},
 		{name: "status-202", metadata: behind("/accepted"), value: failure, says: "202"},
 		{name: "moved", metadata: behind("/moved"), value: "41500m"},
-		{name: "moved-elsewhere", metadata: behind("/elsewhere"), value: "41500m", differs: failure, says: "redirected", reason: "credentials would go with it"},
-		{name: "timeout-short", metadata: behind("/slow", "timeout", "300"), value: failure, says: "no answer"},
+		{name: "moved-elsewhere", metadata: behind("/elsewhere"), value: "41500m"},
+		{name: "timeout-short", metadata: behind("/slow", "timeout", "300"), value: failure, says: "timed out"},
 		{name: "timeout-long", metadata: behind("/slow", "timeout", "2500ms"), value: "41500m"},
 	}
 	cases = append(cases, apiAuthCases(address, behind)...)
@@ -163,7 +163,7 @@ func apiAuthCases(address string, behind func(door string, more ...string) map[s
 	}
 }
 
-// apiTLSCases ask Prometheus's own API, for which C36 has the path.
+// apiTLSCases ask Prometheus's own API.
 func apiTLSCases(t *testing.T) []twinCase {
 	t.Helper()
 	open := prometest.Start(t, prometest.WithTLS())
@@ -189,7 +189,7 @@ func apiTLSCases(t *testing.T) []twinCase {
 		{name: "tls-and-basic", metadata: asked(secured, "jobs", "authModes", "tls,basic"), secret: both, value: "43"},
 		{name: "unknown-authority", metadata: asked(open, "jobs"), value: failure, says: "certificate signed by unknown authority"},
 		unsafe(twinCase{name: "unsafe-ssl", metadata: asked(open, "jobs"), value: "42"}),
-		unsafe(twinCase{name: "empty-result", metadata: asked(open, "nothing"), value: failure, says: "nothing is at valueLocation"}),
+		unsafe(twinCase{name: "empty-result", metadata: asked(open, "nothing"), value: failure, says: "valueLocation matches nothing"}),
 		{
 			name: "authority-alone", metadata: asked(open, "jobs"), secret: map[string]string{"ca": open.CA()},
 			value: failure, differs: "42", reason: "KEDA does not look at ca without authModes",

@@ -119,7 +119,7 @@ func garbageOf(redis, prometheus, closed string) []garbage {
 		{"sixteen-triggers", triggers(sixteen...), "ScalingActive", "connection refused"},
 		{"closed-port", triggers(query("http://"+closed, "up")), "ScalingActive", "connection refused"},
 		{"template", triggers(query(prometheus, "{{ .Values.query }}")), "ScalingActive", "bad_data"},
-		{"contradiction", contradiction, "ScalingLimited", "policies and bounds give 2 replicas"},
+		{"contradiction", contradiction, "ScalingLimited", "replica limits allow 2 replicas"},
 	}
 }
 
