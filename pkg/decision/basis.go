@@ -1,13 +1,13 @@
 package decision
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"strings"
 	"time"
 
-	"github.com/dashpot-project/dashpot/pkg/activation"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
@@ -38,7 +38,8 @@ type TriggerTrace struct {
 	Value      float64 `json:"value"`
 	AgeSeconds float64 `json:"ageSeconds"`
 	Target     float64 `json:"target"`
-	// Activation is the activation threshold, or nil if the trigger cannot activate a workload.
+	// Activation is the activation threshold, or nil if the trigger cannot activate a workload
+	// or its source reports the activity.
 	Activation *float64 `json:"activation,omitempty"`
 	Active     bool     `json:"active"`
 	// Recommended is this trigger's desired replicas. WithinTolerance is true if the tolerance
@@ -70,9 +71,13 @@ func (b Basis) trace(i int) TriggerTrace {
 	}
 	if r, ok := b.Policy.cached(b.Readings, i, b.Spec); ok && r.Known {
 		trace.Known, trace.Value, trace.AgeSeconds, trace.Note = true, r.Value, (b.Clock - r.At).Seconds(), r.Note
+		trace.Target = cmp.Or(r.Target, t.Target).Float()
+		if r.Activity != 0 {
+			trace.Activation = nil
+		}
 	}
-	if _, ok := b.usable(i); ok {
-		trace.Active = activation.IsActive(trace.Value, t.Activation)
+	if r, ok := b.usable(i); ok {
+		trace.Active = t.Active(r.Value, r.Activity)
 		trace.Recommended, trace.WithinTolerance = b.recommended(i, trace.Value)
 	}
 	return trace
@@ -93,7 +98,7 @@ func (b Basis) recommended(i int, value float64) (replicas int32, held bool) {
 	if b.ValueType {                     // an estimate: the HPA multiplies by the ready pods
 		usage = usage.Times(max(1, b.Spec))
 	}
-	return algorithm.AverageValue(usage, b.Policy.Triggers[i].Target, b.Running, b.Tolerance)
+	return algorithm.AverageValue(usage, cmp.Or(b.Readings[i].Target, b.Policy.Triggers[i].Target), b.Running, b.Tolerance)
 }
 
 // fault returns why a trigger's value is unusable, or "".
@@ -132,6 +137,11 @@ type Outcome struct {
 	Value float64
 	// Spec is the workload's spec.replicas at the time of the read. The evaluator sets it.
 	Spec int32
+	// Activity and Target, unless zero, replace the trigger's activation threshold and target.
+	// They are for sources that learn them only by reading. The HPA keeps the policy's target,
+	// and the value is converted to it.
+	Activity Activity
+	Target   algorithm.Milli
 	// Note is an optional remark about Value for the user.
 	Note string
 	Err  error
@@ -141,6 +151,9 @@ type Outcome struct {
 func (o Outcome) Fault() error {
 	if o.Err != nil {
 		return o.Err
+	}
+	if o.Target < 0 {
+		return fmt.Errorf("the source reported the target %v, which is not positive", o.Target.Float())
 	}
 	_, err := algorithm.ToMilli(o.Value)
 	return err

@@ -102,6 +102,9 @@ type Reading struct {
 	Value float64 `json:"value"`
 	// Spec is the spec.replicas from which a count was computed.
 	Spec int32 `json:"spec,omitempty"`
+	// Activity and Target are set if the source reported them.
+	Activity Activity        `json:"activity,omitempty"`
+	Target   algorithm.Milli `json:"target,omitempty"`
 	// At is when Value was read; a failure after it leaves both in place.
 	At time.Duration `json:"at"`
 	// Note is the source's remark about Value.

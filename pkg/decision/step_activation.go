@@ -17,7 +17,7 @@ func (s *Stepper) activity() {
 			s.active = s.active || fallback != nil && fallback.Replicas > 0
 			s.unread = s.unread || s.current > 0 && (fallback == nil || !fallback.Static)
 		}
-		if !ok || !activation.IsActive(reading.Value, t.Activation) {
+		if !ok || !t.Active(reading.Value, reading.Activity) {
 			continue
 		}
 		s.active = true

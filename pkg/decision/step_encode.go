@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
@@ -33,10 +34,10 @@ func (s *Stepper) encodeReading(target algorithm.Milli) {
 		s.encodeFor(s.Decision.Replicas, target)
 		return
 	}
-	sent := s.Record.Readings[i].Value
+	sent, own := s.Record.Readings[i].Value, cmp.Or(s.Record.Readings[i].Target, s.p.Triggers[i].Target)
 	rounded := target != s.p.Target && target == whole(s.p.Target) // by KEDA before 2.17
-	if rounded || len(s.p.Triggers) > 1 || s.obs.Native || s.p.Target != s.p.Triggers[i].Target {
-		sent = sent / s.p.Triggers[i].Target.Float() * target.Float()
+	if rounded || len(s.p.Triggers) > 1 || s.obs.Native || s.p.Target != own {
+		sent = sent / own.Float() * target.Float()
 	}
 	value, err := algorithm.NearestMilli(sent)
 	if err != nil { // the value was valid, so the conversion overflowed

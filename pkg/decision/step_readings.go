@@ -3,7 +3,6 @@ package decision
 import (
 	"time"
 
-	"github.com/dashpot-project/dashpot/pkg/activation"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
@@ -39,7 +38,7 @@ func (s *Stepper) cachedActivity() (active, inactive bool) {
 	for i, t := range s.p.Triggers {
 		r, ok := s.p.cached(s.Record.Readings, i, s.obs.Spec)
 		known := ok && !r.Failed()
-		above := known && activation.IsActive(r.Value, t.Activation)
+		above := known && t.Active(r.Value, r.Activity)
 		active, inactive = active || above, inactive && known && !above
 	}
 	return active, inactive
@@ -53,7 +52,10 @@ func (s *Stepper) updatedReadings() []Reading {
 		query, outcome := t.ReadingID(), s.In.Outcomes[i]
 		fault := outcome.Fault()
 		if fault == nil {
-			readings[i] = Reading{Query: query, Value: outcome.Value, Spec: outcome.Spec, At: s.now, Known: true, Note: outcome.Note}
+			readings[i] = Reading{
+				Query: query, Value: outcome.Value, Spec: outcome.Spec, At: s.now, Known: true, Note: outcome.Note,
+				Activity: outcome.Activity, Target: outcome.Target,
+			}
 			continue
 		}
 		if old, ok := s.p.cached(s.Record.Readings, i, s.obs.Spec); ok {

@@ -6,6 +6,7 @@ import "github.com/dashpot-project/dashpot/pkg/decision"
 //
 //nolint:revive // documented there
 type (
+	Activity     = decision.Activity
 	Basis        = decision.Basis
 	Checked      = decision.Checked
 	Condition    = decision.Condition
@@ -67,6 +68,9 @@ func Step(in Input) Result { return decision.Step(in) }
 
 // Explain calls [decision.Explain].
 func Explain(d Decision) Explanation { return decision.Explain(d) }
+
+// ActivityOf calls [decision.ActivityOf].
+func ActivityOf(active bool) Activity { return decision.ActivityOf(active) }
 
 // In calls [decision.In].
 func In(q Query, s Scope) Query { return decision.In(q, s) }

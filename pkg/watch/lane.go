@@ -124,7 +124,7 @@ func (w *Watcher) take(ctx context.Context, kind laneKind, batch []*probe, outco
 			s.outcomes[i] = mine[j]
 			// Work is what exceeds the threshold strictly, as KEDA means it. A poke is news as
 			// well, unless the answer is an error: on file, it would keep polls from reading.
-			if mine[j].Err == nil && (kind == pokes || mine[j].Value > s.policy.Triggers[i].Activation) {
+			if mine[j].Err == nil && (kind == pokes || s.policy.Triggers[i].Active(mine[j].Value, mine[j].Activity)) {
 				s.wanted = true
 			}
 		}
