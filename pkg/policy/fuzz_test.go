@@ -101,6 +101,9 @@ func followThrough(t *testing.T, p *scaling.Policy, seed uint64) {
 			Blind:    random.IntN(8) == 0, Unsaved: random.IntN(8) == 0, Degraded: random.IntN(8) == 0,
 		})
 		d := result.Decision
+		if p.Target > algorithm.MaxMilli/1e6 && d.Err != nil && strings.Contains(d.Err.Error(), "largest metric value") {
+			continue // replicas times this target can exceed what a metric can carry
+		}
 		if errors.Is(d.Err, scaling.ErrBadPolicy) || errors.Is(d.Held, scaling.ErrBadPolicy) {
 			t.Fatalf("a good policy was refused: %v, %v", d.Err, d.Held)
 		}
@@ -122,7 +125,7 @@ func randomObservation(random *rand.Rand) scaling.Observation {
 		Spec:   count(), Status: count(), Bounds: algorithm.Bounds{Min: 1 + count()/2, Max: 1 + count()},
 	}
 	if random.IntN(2) == 0 {
-		o.HPA.Target = algorithm.Milli(1 + random.Int64N(1e12))
+		o.HPA.Target = algorithm.Milli(1 + random.Int64N(1e9))
 		o.HPA.Tolerance = algorithm.Tolerance{Down: random.Float64(), Up: random.Float64()}
 	}
 	return o

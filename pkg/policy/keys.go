@@ -7,10 +7,8 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/metadata"
 )
 
-// maxCount is the largest count of replicas, pods or percent in a policy. It keeps
-// sums of counts far from overflow, and a count times a target too: 1,000,000
-// replicas at the largest target that a trigger may have, 10^9, are 10^18
-// thousandths, and an int64 holds nine times that.
+// maxCount is the largest number of replicas, pods or percent in a policy. It keeps sums of
+// counts far from overflow.
 const maxCount = 1_000_000
 
 const day = 24 * 60 * 60

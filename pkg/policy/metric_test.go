@@ -162,10 +162,10 @@ func TestMetricProblems(t *testing.T) {
 		{"unknown type", "triggers: [{type: redis-lists, metadata: {listName: jobs, address: 'redis:6379'}}]", []string{`triggers[0].type "redis-lists": must be one of ` + types(t) + " (did you mean redis?)"}},
 		{"no list", "triggers: [{type: redis, metadata: {address: 'redis:6379'}}]", []string{"triggers[0].listName is missing: must be the name of a list, set, sorted set or hash"}},
 		{"an empty list name is none", "triggers: [{type: redis, metadata: {address: 'redis:6379', listName: ''}}]", []string{"triggers[0].listName is missing: must be the name of a list, set, sorted set or hash"}},
-		{"target", "triggers: [{type: redis, metadata: {address: 'redis:6379', listName: jobs, listLength: '0'}}]", []string{`triggers[0].listLength "0": must be a number from 0.001 to 10000000000`}},
+		{"target", "triggers: [{type: redis, metadata: {address: 'redis:6379', listName: jobs, listLength: '0'}}]", []string{`triggers[0].listLength "0": must be a number from 0.001 to 9000000000000`}},
 		{
-			"near miss in the second", jobsTrigger[:len(jobsTrigger)-2] + ", {type: redis, metadata: {address: 'redis:6379', listName: mails, listLenght: '5'}}]",
-			[]string{"triggers[1].listLenght: unknown key, did you mean listLength?"},
+			"near miss in the second", jobsTrigger[:len(jobsTrigger)-2] + ", {type: redis, metadata: {address: 'redis:6379', listName: mails, pasword: '5'}}]",
+			[]string{"triggers[1].pasword: unknown key, did you mean password?"},
 		},
 		{
 			"size of the second", jobsTrigger[:len(jobsTrigger)-2] + ", {type: redis, metadata: {listName: '" + strings.Repeat("x", 64<<10) + "'}}]",

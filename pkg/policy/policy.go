@@ -45,12 +45,19 @@ const one algorithm.Milli = 1000
 // would be as far as that can be told, and never empty or 0. Metadata of more than 64 KiB
 // is wrong, whatever it says, and of that nothing else is told.
 func (p Parser) Parse(values map[string]string) *scaling.Policy {
-	policy := p.parse(metadata.New(values))
+	return p.ParseWithAuth(values, metadata.Auth{})
+}
+
+// ParseWithAuth is Parse with the resolved parameters of the trigger's authenticationRef.
+// They count toward the policy's Size, but not toward the limit on metadata.
+func (p Parser) ParseWithAuth(values map[string]string, auth metadata.Auth) *scaling.Policy {
+	policy := p.parse(metadata.NewWithAuth(values, auth))
 	if policy.Size = sizeOf(values); policy.Size > maxMetadata {
 		m := metadata.New(nil)
 		m.Conflict(tooLarge, policy.Size, maxMetadata)
 		return finished(m, policy)
 	}
+	policy.Size += sizeOf(auth.Params)
 	return policy
 }
 
@@ -132,6 +139,27 @@ func recordName(m *metadata.Map, policy *scaling.Policy) string {
 		return policy.Metric
 	}
 	return policy.Triggers[0].Query.String()
+}
+
+// StateName returns the state key that a trigger selects with metricName, or "" if it
+// selects none.
+func StateName(values map[string]string) string {
+	m := metadata.New(values)
+	if !m.Has(sourceKey) || !m.Has(metricNameKey) {
+		return ""
+	}
+	return parseMetricName(m, "")
+}
+
+// WithOwnState adds the query to a policy's state key, for a trigger whose metricName
+// another trigger of the object also has. KEDA ignores metricName, so copies are common.
+func WithOwnState(p *scaling.Policy) *scaling.Policy {
+	if len(p.Triggers) == 0 {
+		return p
+	}
+	own := *p
+	own.Record += "/" + p.Triggers[0].Query.String()
+	return &own
 }
 
 // parseSource reads the trigger itself, whose type stands under a key. It returns the metric's default name and the
@@ -217,11 +245,8 @@ func parseMetricName(m *metadata.Map, metric string) string {
 	switch {
 	case clean == "": // the source is missing, which is reported as such
 		return "unknown"
-	case clean == name:
-	case given != "":
+	case clean != name && given != "":
 		m.Problem(metricNameKey, "")
-	default:
-		m.Conflict("metricName: the default %q has control characters, which a metric's name must not have; set metricName", name)
 	}
 	return clean
 }

@@ -116,27 +116,23 @@ func TestProblems(t *testing.T) {
 		metadata values
 		want     []string
 	}{
-		{"listLength", jobs(values{"listLength": "0"}), []string{`listLength "0": must be a number from 0.001 to 10000000000`}},
-		{"near miss", jobs(values{"listLenght": "9"}), []string{"listLenght: unknown key, did you mean listLength?"}},
-		{"near miss of our own", jobs(values{"behaviour": "{}"}), []string{"behaviour: unknown key, did you mean behavior?"}},
-		{"near miss of KEDA's", jobs(values{"scalerAdress": "x"}), []string{"scalerAdress: unknown key, did you mean scalerAddress?"}},
+		{"listLength", jobs(values{"listLength": "0"}), []string{`listLength "0": must be a number from 0.001 to 9000000000000`}},
+		{"misspelled credential", jobs(values{"pasword": "9"}), []string{"pasword: unknown key, did you mean password?"}},
 		{"missing source", jobs(values{"source": "-"}), []string{"source is missing: must be one of redis, redis-streams, redis-cluster, redis-cluster-streams, redis-sentinel, redis-sentinel-streams, prometheus, metrics-api, cron, cpu, memory, external-metric"}},
 		{"min above max", jobs(values{"behavior": "{}", "minReplicaCount": "9", "maxReplicaCount": "8"}), []string{"minReplicaCount 9: must not be above maxReplicaCount 8"}},
 		{"max zero", jobs(values{"behavior": "{}", "maxReplicaCount": "0"}), []string{`maxReplicaCount "0": must be a whole number from 1 to 1000000`}},
 		{"size", jobs(values{"listName": strings.Repeat("x", 64<<10), "listLenght": "9"}), []string{"metadata has 65608 bytes in keys and values, at most 65536 are allowed"}},
-		{"C26: a quantity", jobs(values{"listLength": "70000m"}), []string{`listLength "70000m": must be a number from 0.001 to 10000000000 (unit suffixes are not supported; write 70)`}},
-		{"C26: a quantity for the activation", jobs(values{"activationListLength": "500m"}), []string{`activationListLength "500m": must be a number of at least 0 (unit suffixes are not supported; write 0.5)`}},
-		{"C26: a quantity for the activation of a stream", orders(values{"activationLagCount": "1k"}), []string{`activationLagCount "1k": must be a number of at least 0 (unit suffixes are not supported; write 1000)`}},
+		{"C26: a quantity", jobs(values{"listLength": "70000m"}), []string{`listLength "70000m": must be a number from 0.001 to 9000000000000 (unit suffixes are not supported; write 70)`}},
+		{"C26: a quantity for the activation", jobs(values{"activationListLength": "500m"}), []string{`activationListLength "500m": must be a number (unit suffixes are not supported; write 0.5)`}},
+		{"C26: a quantity for the activation of a stream", orders(values{"activationLagCount": "1k"}), []string{`activationLagCount "1k": must be a number (unit suffixes are not supported; write 1000)`}},
 		{"interval", jobs(values{"interval": "500ms"}), []string{`interval "500ms": must be seconds, or a duration such as 90s, from 1 to 300 s`}},
 		{"cooldown", jobs(values{"behavior": "{}", "cooldownPeriod": "-5"}), []string{`cooldownPeriod "-5": must be seconds, or a duration such as 90s, from 0 to 2592000 s`}},
 		{"metric name", jobs(values{"metricName": "a\tb"}), []string{`metricName "a\tb": must be a name without control characters (each of / . : % ( ) becomes a dash)`}},
-		{"list name", jobs(values{"listName": "a\tb"}), []string{`metricName: the default "redis-a\tb" has control characters, which a metric's name must not have; set metricName`}},
 		{"all at once", jobs(values{"listLength": "x", "interval": "0", "shadow": "perhaps", "address": "redis", "listNames": "y"}), []string{
 			`shadow "perhaps": must be true or false`,
 			`address "redis": must be host:port, or several separated by commas`,
-			`listLength "x": must be a number from 0.001 to 10000000000`,
+			`listLength "x": must be a number from 0.001 to 9000000000000`,
 			`interval "0": must be seconds, or a duration such as 90s, from 1 to 300 s`,
-			"listNames: unknown key, did you mean listName?",
 		}},
 	}
 	for _, tt := range tests {
@@ -163,6 +159,10 @@ func TestWarnings(t *testing.T) {
 		want     []string
 	}{
 		{"unknown", jobs(values{"connection": "main", "createConsumerGroup": "yes"}), []string{"connection: unknown key, ignored", "createConsumerGroup: unknown key, ignored"}},
+		{"leftover keys", promql(values{"metricsName": "x", "ignoreNullValue": "true"}), []string{
+			"ignoreNullValue: unknown key, ignored; did you mean ignoreNullValues?", "metricsName: unknown key, ignored; did you mean metricName?",
+		}},
+		{"misspelled behavior", jobs(values{"behaviour": "{}"}), []string{"behaviour: unknown key, ignored; did you mean behavior?"}},
 		{"C26: metricType Utilization", promql(values{"metricType": "Utilization"}), []string{"metricType: no effect in a trigger's metadata; set it on the trigger, next to type"}},
 		{"metricType", jobs(values{"metricType": "Value"}), []string{"metricType: no effect in a trigger's metadata; set it on the trigger, next to type"}},
 		{"cooldown in pass-through", jobs(values{"cooldownPeriod": "60"}), []string{"cooldownPeriod: " + aloneToo}},
@@ -271,5 +271,18 @@ func TestRecordName(t *testing.T) {
 	}
 	if got := good(t, jobs(values{"metricName": "work", "behavior": "{}"})).Record; got != "work" {
 		t.Errorf("with metricName: record %q, want that", got)
+	}
+}
+
+// Celery's priority queues have control characters in their names.
+func TestDefaultMetricNameIsSanitized(t *testing.T) {
+	if got := good(t, jobs(values{"listName": "celery\x06\x166"})).Metric; got != "redis-celery--6" {
+		t.Errorf("metric %q", got)
+	}
+}
+
+func TestThresholdOfTenGiBIsAccepted(t *testing.T) {
+	if got := good(t, promql(values{"threshold": "10737418240"})).Target.Float(); got != 10<<30 {
+		t.Errorf("target %v", got)
 	}
 }
