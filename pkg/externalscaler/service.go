@@ -44,11 +44,12 @@ type Service struct {
 	watcher   Watcher
 	metrics   Metrics
 	parser    PolicyParser
+	triggers  Triggers
 }
 
 // New returns a service over its parts. metrics is nil where no cluster is known.
 func New(evaluator Evaluator, parser PolicyParser, watcher Watcher, metrics Metrics) *Service {
-	return &Service{evaluator: evaluator, watcher: watcher, metrics: metrics, parser: parser}
+	return &Service{evaluator: evaluator, watcher: watcher, metrics: metrics, parser: parser, triggers: newSeenTriggers()}
 }
 
 // GetMetricSpec returns the one metric of a policy and its target per replica. It
@@ -58,6 +59,7 @@ func (s *Service) GetMetricSpec(_ context.Context, ref *pb.ScaledObjectRef) (*pb
 	policy := s.parser.Parse(ref.GetScalerMetadata())
 	return &pb.GetMetricSpecResponse{MetricSpecs: []*pb.MetricSpec{{
 		MetricName:      policy.Metric,
+		TargetSize:      roundUp(policy.Target),
 		TargetSizeFloat: policy.Target.Float(),
 	}}}, nil
 }
@@ -73,12 +75,13 @@ func (s *Service) GetMetrics(ctx context.Context, req *pb.GetMetricsRequest) (*p
 	if asked := req.GetMetricName(); asked != "" && !strings.EqualFold(asked, policy.Metric) {
 		return nil, status.Errorf(codes.NotFound, "metric %q not found: this trigger of %s/%s serves %q", asked, ref.Namespace, ref.Name, policy.Metric)
 	}
-	answer, err := s.decide(ctx, ref, policy, req.GetScaledObjectRef())
+	answer, err := s.decide(ctx, ref, policy, req.GetScaledObjectRef(), false)
 	if err != nil {
 		return nil, err
 	}
 	return &pb.GetMetricsResponse{MetricValues: []*pb.MetricValue{{
 		MetricName:       policy.Metric,
+		MetricValue:      s.integerValue(answer.Value, policy.Target),
 		MetricValueFloat: answer.Value.Float(),
 	}}}, nil
 }
@@ -89,7 +92,7 @@ func (s *Service) IsActive(ctx context.Context, sent *pb.ScaledObjectRef) (*pb.I
 	if err != nil {
 		return nil, err
 	}
-	answer, err := s.decide(ctx, ref, policy, sent)
+	answer, err := s.decide(ctx, ref, policy, sent, true)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +111,7 @@ func (s *Service) StreamIsActive(sent *pb.ScaledObjectRef, stream grpc.ServerStr
 	if policy.Shared != "" {
 		return toStatus(s.watchShared(stream.Context(), ref, policy, send))
 	}
-	return toStatus(s.watcher.Watch(stream.Context(), ref, policy, send))
+	return toStatus(s.watchTrigger(stream.Context(), ref, sent.GetScalerMetadata(), policy, send))
 }
 
 // StreamMetricSpec is not offered: a target changes only with the metadata, of
@@ -133,9 +136,16 @@ func (s *Service) resolve(sent *pb.ScaledObjectRef) (scaling.Ref, *scaling.Polic
 var errEnvironment = status.Error(codes.Unavailable, "the source read failed; KEDA will resolve the trigger's FromEnv values again and retry")
 
 // decide evaluates a policy; its error is a status.
-func (s *Service) decide(ctx context.Context, ref scaling.Ref, policy *scaling.Policy, sent *pb.ScaledObjectRef) (scaling.Answer, error) {
-	policy, _ = s.followed(ctx, ref, policy)
-	answer := s.evaluator.Answer(ctx, scaling.Request{Ref: ref, Policy: policy})
+func (s *Service) decide(ctx context.Context, ref scaling.Ref, policy *scaling.Policy, sent *pb.ScaledObjectRef, activityOnly bool) (scaling.Answer, error) {
+	if policy.Shared != "" {
+		policy, _ = s.followed(ctx, ref, policy)
+	} else {
+		policy, _ = s.triggers.Resolve(ctx, ref, sent.GetScalerMetadata(), policy)
+	}
+	answer := s.evaluator.Answer(ctx, scaling.Request{Ref: ref, Policy: policy, ActivityOnly: activityOnly})
+	if answer.Unread || answer.Err != nil {
+		s.triggers.ReadFailed(ref)
+	}
 	if answer.Err == nil && answer.Unread && fromEnvironment(sent.GetScalerMetadata()) {
 		return answer, errEnvironment
 	}

@@ -20,7 +20,7 @@ import (
 
 func TestGetMetricSpec(t *testing.T) {
 	c := client(t, decides(scaling.Answer{Err: scaling.ErrNotRead}), externalscaler.Options{})
-	want := &pb.GetMetricSpecResponse{MetricSpecs: []*pb.MetricSpec{{MetricName: "jobs", TargetSizeFloat: 5}}}
+	want := &pb.GetMetricSpecResponse{MetricSpecs: []*pb.MetricSpec{{MetricName: "jobs", TargetSize: 5, TargetSizeFloat: 5}}}
 	for name, ref := range map[string]*pb.ScaledObjectRef{
 		"good policy":    worker(nil),
 		"invalid policy": worker(map[string]string{"bad": "very"}),
@@ -36,7 +36,7 @@ func TestGetMetricSpec(t *testing.T) {
 
 func TestGetMetrics(t *testing.T) {
 	c := client(t, decides(scaling.Answer{Value: 37_500, Active: true}), externalscaler.Options{})
-	want := &pb.GetMetricsResponse{MetricValues: []*pb.MetricValue{{MetricName: "jobs", MetricValueFloat: 37.5}}}
+	want := &pb.GetMetricsResponse{MetricValues: []*pb.MetricValue{{MetricName: "jobs", MetricValue: 38, MetricValueFloat: 37.5}}}
 	for _, name := range []string{"jobs", "JOBS", ""} {
 		got, err := c.GetMetrics(t.Context(), &pb.GetMetricsRequest{ScaledObjectRef: worker(nil), MetricName: name})
 		if err != nil || !proto.Equal(got, want) {
