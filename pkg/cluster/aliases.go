@@ -27,7 +27,7 @@ type (
 
 // NewPolicies returns the StabilizedMetric controller. Call Run to start it.
 func NewPolicies(c Clients, parser PolicyParser, options PoliciesOptions) (*Policies, error) {
-	return controller.New(c.Kubernetes, c.Dynamic, parser, options)
+	return controller.New(c.Kubernetes, c.Dynamic, c.Namespaces, parser, options)
 }
 
 // NewEvents returns a recorder whose Events name component as their source. reference is

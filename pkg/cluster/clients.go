@@ -17,6 +17,8 @@ type Clients struct {
 	// bring in controller-runtime and an expression language for the few fields used
 	// here.
 	Dynamic dynamic.Interface
+	// Namespaces limits what the Observer and Policies watch; all namespaces if empty.
+	Namespaces []string
 
 	contact contact // nil unless they are from Connect
 }

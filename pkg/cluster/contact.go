@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"io"
 	"net/http"
-	"strings"
+	"regexp"
+	"sync"
 	"sync/atomic"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,30 +18,38 @@ import (
 type contact map[string]*shown
 
 type shown struct {
-	// path is what the path of every request that lists or watches the kind ends with.
-	path string
-	// last is the answer to the last such request, before it has come too; nil if there was none.
-	last atomic.Pointer[answer]
+	// path matches the requests that list or watch the kind, and captures their namespace.
+	path *regexp.Regexp
+	// last maps a namespace, or "" for all, to the *answer of the last such request.
+	last sync.Map
+}
+
+func collection(group, resource string) *shown {
+	return &shown{path: regexp.MustCompile("/apis/" + group + "(?:/namespaces/([^/]+))?/" + resource + "$")}
 }
 
 func newContact() contact {
 	return contact{
-		"Deployment":  {path: "/apis/apps/v1/deployments"},
-		"StatefulSet": {path: "/apis/apps/v1/statefulsets"},
-		"ReplicaSet":  {path: "/apis/apps/v1/replicasets"},
-		kindHPA:       {path: "/apis/autoscaling/v2/horizontalpodautoscalers"},
+		"Deployment":  collection("apps/v1", "deployments"),
+		"StatefulSet": collection("apps/v1", "statefulsets"),
+		"ReplicaSet":  collection("apps/v1", "replicasets"),
+		kindHPA:       collection("autoscaling/v2", "horizontalpodautoscalers"),
 	}
 }
 
 // isLost reports whether objects of a kind may have changed unseen. A connection on which
 // nothing arrives is found out after 45 s, by client-go's pings.
-func (c contact) isLost(kind string) bool {
+func (c contact) isLost(kind, namespace string) bool {
 	s, ok := c[kind]
 	if !ok {
 		return false
 	}
-	last := s.last.Load()
-	return last != nil && !last.shows.Load()
+	stored, ok := s.last.Load(metav1.NamespaceAll)
+	if !ok {
+		stored, _ = s.last.Load(namespace)
+	}
+	last, ok := stored.(*answer)
+	return ok && !last.shows.Load()
 }
 
 // through notes what becomes of requests. It is a [rest.Config]'s WrapTransport.
@@ -54,11 +63,12 @@ type noted struct {
 // RoundTrip implements [http.RoundTripper].
 func (n noted) RoundTrip(request *http.Request) (*http.Response, error) {
 	for _, s := range n.contact {
-		if request.Method != http.MethodGet || !strings.HasSuffix(request.URL.Path, s.path) {
+		match := s.path.FindStringSubmatch(request.URL.Path)
+		if request.Method != http.MethodGet || match == nil {
 			continue
 		}
 		a := &answer{}
-		s.last.Store(a) // a server that does not answer at all is none to wait for
+		s.last.Store(match[1], a) // a server that does not answer at all is none to wait for
 		response, err := n.next.RoundTrip(request)
 		// After a plain list comes a watch, which shows what has changed since.
 		if query := request.URL.Query(); err == nil && response.StatusCode == http.StatusOK && query.Has("watch") {

@@ -61,7 +61,7 @@ func TestContact(t *testing.T) {
 		c := newContact()
 		body, sent := io.Pipe()
 		server := &apiServer{test.status, body, func() {
-			if asked := test.path != "" && test.name != "one object is refused"; c.isLost("Deployment") != asked {
+			if asked := test.path != "" && test.name != "one object is refused"; c.isLost("Deployment", "shop") != asked {
 				t.Errorf("%s: before the answer lost is %v, want %v", test.name, !asked, asked)
 			}
 		}}
@@ -75,14 +75,14 @@ func TestContact(t *testing.T) {
 				_, _ = got.Read(make([]byte, 1))
 			}
 		}
-		if lost := c.isLost("Deployment"); lost != test.lost {
+		if lost := c.isLost("Deployment", "shop"); lost != test.lost {
 			t.Errorf("%s: lost %v, want %v", test.name, lost, test.lost)
 		}
-		if c.isLost("StatefulSet") || c.isLost(kindHPA) || c.isLost("Rollout") {
+		if c.isLost("StatefulSet", "shop") || c.isLost(kindHPA, "shop") || c.isLost("Rollout", "shop") {
 			t.Errorf("%s: another kind is lost too", test.name)
 		}
 	}
-	if contact(nil).isLost("Deployment") {
+	if contact(nil).isLost("Deployment", "shop") {
 		t.Error("without clients from Connect something is lost")
 	}
 }
@@ -93,21 +93,21 @@ func TestContactEnds(t *testing.T) {
 	watch := func() (io.ReadCloser, *io.PipeWriter) {
 		body, sent := io.Pipe()
 		got, err := answered(c, &apiServer{http.StatusOK, body, func() {}}, "/apis/apps/v1/deployments"+plainWatch)
-		if err != nil || c.isLost("Deployment") {
+		if err != nil || c.isLost("Deployment", "shop") {
 			t.Fatalf("watched: lost, error %v", err)
 		}
 		return got, sent
 	}
 	first, sent := watch()
 	_ = sent.CloseWithError(io.ErrUnexpectedEOF)
-	if _, err := first.Read(make([]byte, 1)); err == nil || !c.isLost("Deployment") {
+	if _, err := first.Read(make([]byte, 1)); err == nil || !c.isLost("Deployment", "shop") {
 		t.Errorf("a watch that broke off still shows, error %v", err)
 	}
 	second, _ := watch()
-	if _ = first.Close(); c.isLost("Deployment") {
+	if _ = first.Close(); c.isLost("Deployment", "shop") {
 		t.Error("the end of the watch before is that of this one")
 	}
-	if _ = second.Close(); !c.isLost("Deployment") {
+	if _ = second.Close(); !c.isLost("Deployment", "shop") {
 		t.Error("a watch that was closed still shows")
 	}
 }
@@ -120,7 +120,16 @@ func TestConnectHasContact(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := clients.Kubernetes.AppsV1().Deployments("").Watch(t.Context(), metav1.ListOptions{}); err == nil || !clients.contact.isLost("Deployment") {
-		t.Errorf("not found: lost %v, error %v", clients.contact.isLost("Deployment"), err)
+	if _, err := clients.Kubernetes.AppsV1().Deployments("").Watch(t.Context(), metav1.ListOptions{}); err == nil || !clients.contact.isLost("Deployment", "shop") {
+		t.Errorf("not found: lost %v, error %v", clients.contact.isLost("Deployment", "shop"), err)
+	}
+}
+
+func TestLostWatchAffectsOnlyItsNamespace(t *testing.T) {
+	c := newContact()
+	_, _ = answered(c, &apiServer{http.StatusForbidden, http.NoBody, func() {}}, "/apis/apps/v1/namespaces/shop/deployments"+plainWatch)
+	_, _ = answered(c, &apiServer{http.StatusOK, http.NoBody, func() {}}, "/apis/apps/v1/namespaces/bank/deployments"+plainWatch)
+	if shop, bank := c.isLost("Deployment", "shop"), c.isLost("Deployment", "bank"); !shop || bank {
+		t.Errorf("lost: shop %t, bank %t; want only shop", shop, bank)
 	}
 }

@@ -8,12 +8,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
 const kindHPA = "HorizontalPodAutoscaler"
+
+// versionLabel has KEDA's version on the HPAs that it writes.
+const versionLabel = "app.kubernetes.io/version"
 
 // hpa is what is used of a HorizontalPodAutoscaler, of one that KEDA writes all.
 type hpa struct {
@@ -28,6 +32,8 @@ type hpa struct {
 	others    bool
 	tolerance algorithm.Tolerance
 	opaque    []string
+	// wholeNumbers is set if KEDA before 2.17 wrote the HPA. It reads only integer values.
+	wholeNumbers bool
 	// current is the scale target's count as far as the HPA tells, known whether it
 	// does.
 	current int32
@@ -50,6 +56,9 @@ type hpaMetric struct {
 // newHPA keeps of the metrics those that have KEDA's prefix.
 func newHPA(h *autoscalingv2.HorizontalPodAutoscaler) *hpa {
 	kept := commonOf(h)
+	if keda, err := version.ParseGeneric(h.Labels[versionLabel]); err == nil {
+		kept.wholeNumbers = keda.Major() == 2 && keda.Minor() < 17
+	}
 	for _, m := range externalMetrics(h) {
 		if trigger, name, ok := cutTriggerPrefix(m.name); ok {
 			m.name, m.trigger = name, trigger

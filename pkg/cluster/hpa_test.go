@@ -123,9 +123,7 @@ func TestOpaqueness(t *testing.T) {
 		{"transparent", transparent, nil},
 		{"no behavior", "", []string{noBehavior}},
 		{"an empty behavior: the defaults of Kubernetes", " {}", []string{
-			"spec.behavior.scaleUp.tolerance is not set, so the cluster default applies (usually 0.1); want 0",
 			"spec.behavior.scaleUp.policies is Pods 4 per 15 s, Percent 100 per 15 s" + anyJump,
-			"spec.behavior.scaleDown.tolerance is not set, so the cluster default applies (usually 0.1); want 0",
 			"spec.behavior.scaleDown.stabilizationWindowSeconds is 300, want 0",
 		}},
 		{"tolerances", with("tolerance: 0", "tolerance: 50m"), []string{

@@ -49,7 +49,7 @@ func (o *Observer) lookAtKEDA(ref scaling.Ref, metric string) (scaling.Observati
 		return known, err
 	}
 	obs := observation(so, h, counts, metric)
-	obs.Stale = o.isStale(so.target)
+	obs.Stale = o.isStale(so.Namespace, so.target)
 	if h == nil { // KEDA is about to make it, and before that it is in nobody's way
 		return obs, nil
 	}
@@ -65,6 +65,7 @@ func observation(so *scaledObject, h *hpa, counts replicas, metric string) scali
 		Target: so.target.String(), UID: string(so.UID),
 		Spec: counts.spec, Status: counts.status, Revision: counts.revision,
 		Bounds: so.bounds, ToZero: so.toZero && (!so.staysUp || counts.spec < so.bounds.Min), Cooldown: so.cooldown, Formula: so.formula,
+		Fallback: so.fallback,
 	}
 	if counts.spec == 0 {
 		obs.ZeroReason = so.paused
@@ -79,6 +80,7 @@ func observation(so *scaledObject, h *hpa, counts replicas, metric string) scali
 			asking = m.trigger
 		}
 		obs.HPA = h.observed(m)
+		obs.HPA.WholeNumbers = h.wholeNumbers && !so.ownVersion
 		obs.ValueType = m.value
 	}
 	obs.ValueType = !so.formula && (obs.ValueType || so.servesValue(asking))

@@ -110,7 +110,7 @@ func (o *Observer) lookAtNative(namespace, metric string) (scaling.Observation, 
 	return scaling.Observation{
 		Native: true,
 		Target: known.Target,
-		Spec:   counts.spec, Status: counts.status, Revision: counts.revision, Stale: o.isStale(h.target),
+		Spec:   counts.spec, Status: counts.status, Revision: counts.revision, Stale: o.isStale(namespace, h.target),
 		Bounds: h.bounds, ToZero: h.toZero, ValueType: m.value,
 		HPA: seen,
 	}, nil
@@ -132,7 +132,7 @@ type ask struct {
 
 // asking finds everything that asks for a metric, in the order of the HPAs' names.
 func (o *Observer) asking(namespace, metric string) ([]ask, error) {
-	found, err := o.hpas.ByIndex(byMetric, namespace+"/"+metric)
+	found, err := o.hpas.ByIndex(namespace, byMetric, namespace+"/"+metric)
 	if err != nil {
 		return nil, fmt.Errorf("find the HPAs that use metric %s in %s: %w", metric, namespace, err)
 	}

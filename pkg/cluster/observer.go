@@ -9,8 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/dynamic/dynamicinformer"
-	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
@@ -54,33 +52,31 @@ func New(c Clients, options Options) (*Observer, error) {
 		o.patience = informer.DefaultTimeout
 	}
 	var problems []error
-	prepare := func(kind string, shared cache.SharedIndexInformer, convert func(any) any, handler cache.ResourceEventHandler) *informer.Cache {
-		w, err := informer.New(kind, shared, convert, handler)
+	prepare := func(source informer.Source, handler cache.ResourceEventHandler, indexers cache.Indexers) *informer.Cache {
+		w, err := informer.New(source, c.Namespaces, handler, indexers)
 		problems = append(problems, err)
 		return w
 	}
-	ring := func(any) { o.changed.Broadcast() }
+	notify := func(any) { o.changed.Broadcast() }
+	onChange := informer.OnChange(notify)
 
-	core := informers.NewSharedInformerFactory(c.Kubernetes, 0)
-	hpas := core.Autoscaling().V2().HorizontalPodAutoscalers().Informer()
+	hpas := c.Kubernetes.AutoscalingV2().HorizontalPodAutoscalers
 	if o.native {
-		o.hpas = prepare(kindHPA, hpas, informer.Converter(newNativeHPA), o.crowds.arrivals(o.noteNativeHPA))
-		problems = append(problems, hpas.AddIndexers(cache.Indexers{byMetric: metricsOf, byTarget: targetsOf}))
+		o.hpas = prepare(informer.Typed(kindHPA, c.Kubernetes, hpas, newNativeHPA), o.crowds.arrivals(o.noteNativeHPA),
+			cache.Indexers{byMetric: metricsOf, byTarget: targetsOf})
 	} else {
-		version := schema.GroupVersion{Group: kedaGroup, Version: kedaVersion}
-		keda := dynamicinformer.NewDynamicSharedInformerFactory(c.Dynamic, 0)
-		o.scaledObjects = prepare(scaling.KindScaledObject, keda.ForResource(version.WithResource("scaledobjects")).Informer(), informer.Converter(newScaledObject), informer.OnChange(o.noteScaledObject))
-		o.scaledJobs = prepare(kindScaledJob, keda.ForResource(version.WithResource("scaledjobs")).Informer(), informer.Converter(newScaledJob), informer.OnChange(ring))
-		// Not only the HPAs that carry KEDA's label: KEDA lets the labels of a
-		// ScaledObject, such as Helm's managed-by, replace its own.
-		o.hpas = prepare(kindHPA, hpas, informer.Converter(newHPA), o.crowds.arrivals(ring))
-		problems = append(problems, hpas.AddIndexers(cache.Indexers{byTarget: targetsOf}))
+		keda := schema.GroupVersion{Group: kedaGroup, Version: kedaVersion}
+		o.scaledObjects = prepare(informer.Dynamic(scaling.KindScaledObject, c.Dynamic, keda.WithResource("scaledobjects"), newScaledObject),
+			informer.OnChange(o.noteScaledObject), nil)
+		o.scaledJobs = prepare(informer.Dynamic(kindScaledJob, c.Dynamic, keda.WithResource("scaledjobs"), newScaledJob), onChange, nil)
+		// No label selector: a ScaledObject's labels, such as Helm's managed-by, replace KEDA's.
+		o.hpas = prepare(informer.Typed(kindHPA, c.Kubernetes, hpas, newHPA), o.crowds.arrivals(notify), cache.Indexers{byTarget: targetsOf})
 	}
-	apps := core.Apps().V1()
+	apps := c.Kubernetes.AppsV1()
 	o.workloads = map[schema.GroupKind]*informer.Cache{
-		{Group: appsv1.GroupName, Kind: "Deployment"}:  prepare("Deployment", apps.Deployments().Informer(), informer.Converter(newDeployment), informer.OnChange(ring)),
-		{Group: appsv1.GroupName, Kind: "StatefulSet"}: prepare("StatefulSet", apps.StatefulSets().Informer(), informer.Converter(newStatefulSet), informer.OnChange(ring)),
-		{Group: appsv1.GroupName, Kind: "ReplicaSet"}:  prepare("ReplicaSet", apps.ReplicaSets().Informer(), informer.Converter(newReplicaSet), informer.OnChange(ring)),
+		{Group: appsv1.GroupName, Kind: "Deployment"}:  prepare(informer.Typed("Deployment", c.Kubernetes, apps.Deployments, newDeployment), onChange, nil),
+		{Group: appsv1.GroupName, Kind: "StatefulSet"}: prepare(informer.Typed("StatefulSet", c.Kubernetes, apps.StatefulSets, newStatefulSet), onChange, nil),
+		{Group: appsv1.GroupName, Kind: "ReplicaSet"}:  prepare(informer.Typed("ReplicaSet", c.Kubernetes, apps.ReplicaSets, newReplicaSet), onChange, nil),
 	}
 	if err := errors.Join(problems...); err != nil {
 		return nil, fmt.Errorf("observe the cluster: %w", err)
@@ -166,6 +162,9 @@ func (o *Observer) Observe(ctx context.Context, ref scaling.Ref, metric string) 
 	if ref.Kind != kind {
 		return scaling.Observation{}, fmt.Errorf("observe %s/%s: kind is %q, want %s", ref.Namespace, ref.Name, ref.Kind, kind)
 	}
+	if err := o.hpas.CheckNamespace(ref.Namespace); err != nil {
+		return scaling.Observation{Native: o.native}, fmt.Errorf("%w: %w", scaling.ErrUnobserved, err)
+	}
 	obs, err := o.look(ref, metric)
 	if !errors.Is(err, scaling.ErrUnobserved) {
 		return obs, err
@@ -182,11 +181,11 @@ func (o *Observer) look(ref scaling.Ref, metric string) (scaling.Observation, er
 }
 
 // isStale reports whether the replicas of a scale target may be others by now.
-func (o *Observer) isStale(t target) bool {
+func (o *Observer) isStale(namespace string, t target) bool {
 	if _, watched := o.workloads[t.GroupKind]; watched {
-		return o.contact.isLost(t.Kind)
+		return o.contact.isLost(t.Kind, namespace)
 	}
-	return o.contact.isLost(kindHPA)
+	return o.contact.isLost(kindHPA, namespace)
 }
 
 // replicasOf finds the replicas of a scale target. h is its HPA, which may be nil for a

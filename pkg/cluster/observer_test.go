@@ -77,11 +77,11 @@ func TestObserve(t *testing.T) {
 		}
 		o.contact = newContact()
 		for kind, stale := range map[string]bool{kindHPA: false, "StatefulSet": false, "Deployment": true} {
-			o.contact[kind].last.Store(&answer{})
+			o.contact[kind].last.Store("", &answer{})
 			if got, _, err := observe(t, o, worker); err != nil || got.Stale != stale {
 				t.Errorf("%s lost: stale %v, error %v; want %v", kind, got.Stale, err, stale)
 			}
-			o.contact[kind].last.Store(nil)
+			o.contact[kind].last.Clear()
 		}
 	})
 }

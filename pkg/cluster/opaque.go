@@ -21,7 +21,7 @@ const (
 // stabilization.
 const defaultDownWindow = 300
 
-const noBehavior = "spec.behavior is not set, want scaleUp and scaleDown, each with tolerance 0, " +
+const noBehavior = "spec.behavior is not set, want scaleUp and scaleDown, each with " +
 	"stabilizationWindowSeconds 0, selectPolicy Max and a policy Pods 100000 per 1 s"
 
 // direction is one of the HPA's two, with what the API server fills in for it.
@@ -76,10 +76,8 @@ func (d direction) opaqueness(rules *autoscalingv2.HPAScalingRules) []string {
 	report := func(name, format string, args ...any) {
 		found = append(found, d.field+"."+name+" "+fmt.Sprintf(format, args...))
 	}
-	switch {
-	case rules.Tolerance == nil:
-		report("tolerance", "is not set, so the cluster default applies (usually 0.1); want 0")
-	case !rules.Tolerance.IsZero():
+	// An unset tolerance is accepted, because older clusters do not have the field.
+	if rules.Tolerance != nil && !rules.Tolerance.IsZero() {
 		report("tolerance", "is %s, want 0", rules.Tolerance)
 	}
 	if window := valueOr(rules.StabilizationWindowSeconds, d.window); window != 0 {

@@ -126,7 +126,7 @@ func (o *Observer) ownersOf(namespace string, t target) (scaling.Owners, error) 
 	if known {
 		return owners, nil
 	}
-	found, err := o.hpas.ByIndex(byTarget, key)
+	found, err := o.hpas.ByIndex(namespace, byTarget, key)
 	if err != nil {
 		return scaling.Owners{}, fmt.Errorf("find the HPAs that scale %s in %s: %w", t, namespace, err)
 	}

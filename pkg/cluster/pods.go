@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
@@ -121,9 +120,8 @@ func (p *Pods) want(namespace string) (*informer.Cache, error) {
 	defer p.mu.Unlock()
 	of, ok := p.namespaces[namespace]
 	if !ok {
-		factory := informers.NewSharedInformerFactoryWithOptions(p.client, 0, informers.WithNamespace(namespace))
-		// Nobody waits for a pod, but for the first list.
-		w, err := informer.New("Pod", factory.Core().V1().Pods().Informer(), informer.Converter(newPod), cache.ResourceEventHandlerFuncs{})
+		source := informer.Typed("Pod", p.client, p.client.CoreV1().Pods, newPod)
+		w, err := informer.New(source, []string{namespace}, cache.ResourceEventHandlerFuncs{}, nil)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,8 @@ import (
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
+	"github.com/dashpot-project/dashpot/pkg/cluster/internal/triggerauth"
+	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
 // KEDA's objects and annotations, version 2.21.
@@ -39,9 +42,13 @@ type scaledObject struct {
 	formula  bool // of scalingModifiers
 	cooldown time.Duration
 	hpaName  string
+	fallback *decision.ObjectFallback
+	// ownVersion is set if the object has a version label, which replaces KEDA's on the HPA.
+	ownVersion bool
 	// triggers are in the order of the spec: KEDA puts their index into the names
 	// of the HPA's metrics.
 	triggers []trigger
+	stored   []triggerauth.Trigger
 	// paused says in words which annotation has stopped KEDA; empty if none has.
 	paused string
 	// staysUp: paused-scale-in keeps what runs.
@@ -82,10 +89,12 @@ type manifest struct {
 			Kind       string `json:"kind"`
 			Name       string `json:"name"`
 		} `json:"scaleTargetRef"`
-		CooldownPeriod   *int32 `json:"cooldownPeriod"`
-		IdleReplicaCount *int32 `json:"idleReplicaCount"`
-		MinReplicaCount  *int32 `json:"minReplicaCount"`
-		MaxReplicaCount  *int32 `json:"maxReplicaCount"`
+		Fallback         *fallbackManifest `json:"fallback"`
+		PollingInterval  *int32            `json:"pollingInterval"`
+		CooldownPeriod   *int32            `json:"cooldownPeriod"`
+		IdleReplicaCount *int32            `json:"idleReplicaCount"`
+		MinReplicaCount  *int32            `json:"minReplicaCount"`
+		MaxReplicaCount  *int32            `json:"maxReplicaCount"`
 		Advanced         struct {
 			HorizontalPodAutoscalerConfig struct {
 				Name string `json:"name"`
@@ -102,6 +111,24 @@ type manifest struct {
 	} `json:"spec"`
 }
 
+// hpaSyncSeconds is the HPA controller's default sync period.
+const hpaSyncSeconds = 15
+
+type fallbackManifest struct {
+	FailureThreshold int32  `json:"failureThreshold"`
+	Replicas         int32  `json:"replicas"`
+	Behavior         string `json:"behavior"`
+}
+
+// observed converts KEDA's count of failed requests to the time that they take.
+func (f *fallbackManifest) observed(pollingSeconds int32) *decision.ObjectFallback {
+	if f == nil || f.FailureThreshold < 0 || f.Replicas < 0 { // KEDA ignores negative values
+		return nil
+	}
+	seconds := min(int64(f.FailureThreshold)*int64(min(pollingSeconds, hpaSyncSeconds)), math.MaxInt32)
+	return &decision.ObjectFallback{After: time.Duration(seconds) * time.Second, Replicas: f.Replicas, Behavior: f.Behavior}
+}
+
 // triggerManifest is what of a trigger's metadata says which trigger of ours it is.
 type triggerManifest struct {
 	Source        string `json:"source"`
@@ -113,7 +140,7 @@ type triggerManifest struct {
 // newScaledObject reads a ScaledObject. One that cannot be read is kept with its
 // problem: failing here would stop the informer for all of them.
 func newScaledObject(u *unstructured.Unstructured) *scaledObject {
-	so := &scaledObject{ObjectMeta: informer.Identity(u)}
+	so := &scaledObject{ObjectMeta: informer.Identity(u), stored: triggerauth.TriggersOf(u)}
 	var m manifest
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &m); err != nil {
 		so.problem = fmt.Errorf("read ScaledObject %s/%s: %w", u.GetNamespace(), u.GetName(), err)
@@ -141,6 +168,8 @@ func newScaledObject(u *unstructured.Unstructured) *scaledObject {
 	for _, t := range spec.Triggers {
 		so.triggers = append(so.triggers, newTrigger(t.Type, t.MetricType, t.Metadata))
 	}
+	so.fallback = spec.Fallback.observed(valueOr(spec.PollingInterval, hpaSyncSeconds))
+	_, so.ownVersion = u.GetLabels()[versionLabel]
 	so.paused = pausedBy(u.GetAnnotations())
 	so.staysUp = isSet(u.GetAnnotations(), pausedScaleInAnnotation)
 	return so
@@ -232,10 +261,15 @@ func (so *scaledObject) otherWakes(asking int) bool {
 	})
 }
 
-// scaledJob is what is used of a ScaledJob: that there is one.
-type scaledJob struct{ metav1.ObjectMeta }
+// scaledJob is what is used of a ScaledJob.
+type scaledJob struct {
+	metav1.ObjectMeta
+	stored []triggerauth.Trigger
+}
 
-func newScaledJob(u *unstructured.Unstructured) *scaledJob { return &scaledJob{informer.Identity(u)} }
+func newScaledJob(u *unstructured.Unstructured) *scaledJob {
+	return &scaledJob{informer.Identity(u), triggerauth.TriggersOf(u)}
+}
 
 func valueOr(p *int32, otherwise int32) int32 {
 	if p == nil {

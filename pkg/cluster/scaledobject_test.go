@@ -1,12 +1,14 @@
 package cluster
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
+	"github.com/dashpot-project/dashpot/pkg/decision"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
@@ -168,6 +170,34 @@ func TestOtherWakes(t *testing.T) {
 		}
 		if got := so.otherWakes(test.asking); got != test.want {
 			t.Errorf("%s: %v, want %v", test.name, got, test.want)
+		}
+	}
+}
+
+func TestSpecFallbackIsObserved(t *testing.T) {
+	for spec, want := range map[string]*decision.ObjectFallback{
+		"": nil,
+		"fallback: {failureThreshold: 3, replicas: -1}":                                      nil,
+		"fallback: {failureThreshold: 3, replicas: 6}":                                       {After: 45 * time.Second, Replicas: 6},
+		"pollingInterval: 2\nfallback: {failureThreshold: 3, replicas: 6, behavior: static}": {After: 6 * time.Second, Replicas: 6, Behavior: "static"},
+	} {
+		so := newScaledObject(clustertest.Object(t, "ScaledObject", plainSpec+spec))
+		if got := observation(so, nil, replicas{}, "jobs").Fallback; !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: got %+v, want %+v", spec, got, want)
+		}
+	}
+}
+
+func TestOldKEDAIsDetectedByTheHPALabel(t *testing.T) {
+	for label, want := range map[string]bool{"2.16.1": true, "2.17.0": false, "main": false} {
+		u, h := clustertest.Object(t, "ScaledObject", plainSpec), kedaHPA(t, hpaSpec(""), "{}")
+		h.Labels = map[string]string{versionLabel: label}
+		if got := observation(newScaledObject(u), newHPA(h), replicas{}, "jobs").HPA.WholeNumbers; got != want {
+			t.Errorf("%s: WholeNumbers is %t", label, got)
+		}
+		u.SetLabels(h.Labels)
+		if observation(newScaledObject(u), newHPA(h), replicas{}, "jobs").HPA.WholeNumbers {
+			t.Errorf("%s: the application's version was taken for KEDA's", label)
 		}
 	}
 }

@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/dynamic/dynamicinformer"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
@@ -81,7 +80,7 @@ type entry struct {
 }
 
 // New returns the controller. Call Run to start it.
-func New(client kubernetes.Interface, custom dynamic.Interface, parser Parser, options Options) (*Policies, error) {
+func New(client kubernetes.Interface, custom dynamic.Interface, namespaces []string, parser Parser, options Options) (*Policies, error) {
 	p := &Policies{
 		parser: parser, client: client, timeout: options.Patience,
 		started: make(chan struct{}),
@@ -91,12 +90,12 @@ func New(client kubernetes.Interface, custom dynamic.Interface, parser Parser, o
 	if p.timeout == 0 {
 		p.timeout = informer.DefaultTimeout
 	}
-	shared := dynamicinformer.NewDynamicSharedInformerFactory(custom, 0).ForResource(v1alpha1.GroupVersion.WithResource(v1alpha1.Resource)).Informer()
-	objects, err := informer.New(v1alpha1.Kind, shared, informer.Converter(newStabilizedMetric), cache.ResourceEventHandlerFuncs{
+	source := informer.Dynamic(v1alpha1.Kind, custom, v1alpha1.GroupVersion.WithResource(v1alpha1.Resource), newStabilizedMetric)
+	objects, err := informer.New(source, namespaces, cache.ResourceEventHandlerFuncs{
 		AddFunc:    p.enqueue,
 		UpdateFunc: p.enqueueIfChanged,
 		DeleteFunc: p.enqueue,
-	})
+	}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -305,6 +304,9 @@ func (p *Policies) Ready() error {
 // The error wraps scaling.ErrNoSuchMetric if the object does not exist, and
 // scaling.ErrUnobserved if it has not been reconciled within Options.Patience.
 func (p *Policies) Metric(ctx context.Context, namespace, name string) (scaling.Metric, error) {
+	if err := p.objects.CheckNamespace(namespace); err != nil {
+		return scaling.Metric{}, fmt.Errorf("%w: %s/%s: %w", scaling.ErrNoSuchMetric, namespace, name, err)
+	}
 	p.want()
 	wanted := cache.NewObjectName(namespace, name)
 	m, err := p.lookup(wanted)

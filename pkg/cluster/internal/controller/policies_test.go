@@ -82,7 +82,7 @@ func aMetric(tb testing.TB, name, spec string) *unstructured.Unstructured {
 func startPolicies(t *testing.T, f clustertest.Server, options Options) (*Policies, *parserFake) {
 	t.Helper()
 	parser := &parserFake{}
-	p, err := New(f.Kube, f.Dynamic, parser, options)
+	p, err := New(f.Kube, f.Dynamic, nil, parser, options)
 	if err != nil {
 		t.Fatal(err)
 	}

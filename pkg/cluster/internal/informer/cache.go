@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -23,45 +25,51 @@ type Cache struct {
 	// Wanted is set by the owner once it needs the cache to run.
 	Wanted atomic.Bool
 
+	// watches has one entry per namespace, or only metav1.NamespaceAll.
+	watches map[string]*namespaceWatch
+}
+
+type namespaceWatch struct {
 	informer cache.SharedIndexInformer
-	// synced is done when the handler has received the whole initial list.
-	synced  cache.DoneChecker
+	// handler has synced when it has received the whole initial list.
+	handler cache.ResourceEventHandlerRegistration
 	lastErr atomic.Pointer[error]
 }
 
-// New prepares a cache. The handler receives objects as convert returns them.
-func New(kind string, informer cache.SharedIndexInformer, convert func(any) any, handler cache.ResourceEventHandler) (*Cache, error) {
-	c := &Cache{Kind: kind, informer: informer}
-	transform := func(obj any) (any, error) { return convert(obj), nil }
-	onError := func(ctx context.Context, r *cache.Reflector, err error) {
-		c.lastErr.Store(&err)
-		if c.Synced() { // until then the readiness probe reports the error
-			cache.DefaultWatchErrorHandler(ctx, r, err)
+// New prepares a cache of some namespaces, or of all if there are none. The handler and
+// the indexers receive converted objects.
+func New(source Source, namespaces []string, handler cache.ResourceEventHandler, indexers cache.Indexers) (*Cache, error) {
+	if len(namespaces) == 0 || slices.Contains(namespaces, metav1.NamespaceAll) {
+		namespaces = []string{metav1.NamespaceAll}
+	}
+	c := &Cache{Kind: source.kind, watches: map[string]*namespaceWatch{}}
+	for _, namespace := range namespaces {
+		options := cache.SharedIndexInformerOptions{Indexers: indexers, ObjectDescription: source.kind}
+		w := &namespaceWatch{informer: cache.NewSharedIndexInformerWithOptions(source.listWatch(namespace), source.example, options)}
+		var err error
+		w.handler, err = w.informer.AddEventHandler(handler)
+		if err = errors.Join(err, w.informer.SetTransform(source.transform), w.informer.SetWatchErrorHandlerWithContext(w.onError)); err != nil {
+			return nil, fmt.Errorf("create the %s informer: %w", c.Kind, err)
 		}
+		c.watches[namespace] = w
 	}
-	registration, err := informer.AddEventHandler(handler)
-	if err = errors.Join(err, informer.SetTransform(transform), informer.SetWatchErrorHandlerWithContext(onError)); err != nil {
-		return nil, fmt.Errorf("create the %s informer: %w", kind, err)
-	}
-	c.synced = registration.HasSyncedChecker()
 	return c, nil
 }
+
+func (w *namespaceWatch) onError(ctx context.Context, r *cache.Reflector, err error) {
+	w.lastErr.Store(&err)
+	if w.synced() { // until then the readiness probe reports the error
+		cache.DefaultWatchErrorHandler(ctx, r, err)
+	}
+}
+
+func (w *namespaceWatch) synced() bool { return cache.IsDone(w.handler.HasSyncedChecker()) }
 
 // OnChange calls changed for every added or updated object.
 func OnChange(changed func(any)) cache.ResourceEventHandler {
 	return cache.ResourceEventHandlerFuncs{
 		AddFunc:    changed,
 		UpdateFunc: func(_, obj any) { changed(obj) },
-	}
-}
-
-// Converter makes a conversion idempotent: client-go transforms streamed lists twice.
-func Converter[A, T any](convert func(A) T) func(any) any {
-	return func(obj any) any {
-		if object, ok := obj.(A); ok {
-			return convert(object)
-		}
-		return obj
 	}
 }
 
@@ -73,24 +81,48 @@ func Identity(o metav1.Object) metav1.ObjectMeta {
 	}
 }
 
-// Run watches until the context ends. It calls onSync after the initial list.
+// Run watches until the context ends. It calls onSync after each initial list.
 func (c *Cache) Run(ctx context.Context, onSync func()) {
 	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() { c.informer.RunWithContext(ctx) })
-	select {
-	case <-c.synced.Done():
-		onSync()
-	case <-ctx.Done():
+	for _, w := range c.watches {
+		running.Go(func() { w.informer.RunWithContext(ctx) })
+		running.Go(func() {
+			select {
+			case <-w.handler.HasSyncedChecker().Done():
+				onSync()
+			case <-ctx.Done():
+			}
+		})
 	}
+	running.Wait()
 }
 
-// Get returns a cached object. A nil cache is empty.
-func Get[T any](c *Cache, namespace, name string) (*T, bool) {
+// watchOf returns nil if the namespace is not watched. A nil cache watches nothing.
+func (c *Cache) watchOf(namespace string) *namespaceWatch {
 	if c == nil {
+		return nil
+	}
+	if w := c.watches[metav1.NamespaceAll]; w != nil {
+		return w
+	}
+	return c.watches[namespace]
+}
+
+// CheckNamespace returns an error if a namespace is not watched.
+func (c *Cache) CheckNamespace(namespace string) error {
+	if c.watchOf(namespace) == nil {
+		return fmt.Errorf("namespace %s is not watched: add it to --watch-namespace (chart value watchNamespaces)", namespace)
+	}
+	return nil
+}
+
+// Get returns a cached object.
+func Get[T any](c *Cache, namespace, name string) (*T, bool) {
+	w := c.watchOf(namespace)
+	if w == nil {
 		return nil, false
 	}
-	obj, ok, err := c.informer.GetStore().GetByKey(namespace + "/" + name)
+	obj, ok, err := w.informer.GetStore().GetByKey(namespace + "/" + name)
 	if err != nil || !ok {
 		return nil, false
 	}
@@ -99,33 +131,45 @@ func Get[T any](c *Cache, namespace, name string) (*T, bool) {
 }
 
 // List returns all cached objects.
-func (c *Cache) List() []any { return c.informer.GetStore().List() }
-
-// ByIndex returns the objects that have a key in an index.
-func (c *Cache) ByIndex(index, key string) ([]any, error) {
-	return c.informer.GetIndexer().ByIndex(index, key)
+func (c *Cache) List() []any {
+	var all []any
+	for _, w := range c.watches {
+		all = append(all, w.informer.GetStore().List()...)
+	}
+	return all
 }
 
-// Synced reports whether the initial list has arrived.
+// ByIndex returns the objects that have a key in an index. The key includes the namespace.
+func (c *Cache) ByIndex(namespace, index, key string) ([]any, error) {
+	if w := c.watchOf(namespace); w != nil {
+		return w.informer.GetIndexer().ByIndex(index, key)
+	}
+	return nil, c.CheckNamespace(namespace)
+}
+
+// Synced reports whether the initial lists have arrived.
 func (c *Cache) Synced() bool {
-	select {
-	case <-c.synced.Done():
-		return true
-	default:
-		return false
+	for _, w := range c.watches {
+		if !w.synced() {
+			return false
+		}
 	}
+	return true
 }
 
-// SyncError explains why the initial list has not arrived.
+// SyncError explains why an initial list has not arrived.
 func (c *Cache) SyncError() error {
-	err := c.lastErr.Load()
-	switch {
-	case err == nil:
-		return fmt.Errorf("%ss are not listed yet", c.Kind)
-	case apierrors.IsNotFound(*err):
-		return fmt.Errorf("%ss are not listed yet, the cluster does not serve them (is the CRD installed?): %w", c.Kind, *err)
+	for _, namespace := range slices.Sorted(maps.Keys(c.watches)) {
+		w := c.watches[namespace]
+		switch err := w.lastErr.Load(); {
+		case err == nil || w.synced():
+		case apierrors.IsNotFound(*err):
+			return fmt.Errorf("%ss are not listed yet, the cluster does not serve them (is the CRD installed?): %w", c.Kind, *err)
+		default:
+			return fmt.Errorf("%ss are not listed yet: %w", c.Kind, *err)
+		}
 	}
-	return fmt.Errorf("%ss are not listed yet: %w", c.Kind, *err)
+	return fmt.Errorf("%ss are not listed yet", c.Kind)
 }
 
 // NotFound returns the error for an object that is missing from the cache.

@@ -271,45 +271,6 @@ func TestStatusIsRetriedAfterAnOutage(t *testing.T) {
 	})
 }
 
-// 1,000 metrics take 20 s for their first status, and one that changes does not wait
-// until all others have had theirs.
-func TestConditionChangeOvertakesABacklog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var objects []runtime.Object
-		for i := range 1000 {
-			objects = append(objects, bareMetric(fmt.Sprint("m", i)))
-		}
-		f := newStatusServer(t, objects...)
-		s, _ := f.write(t)
-		started := time.Now()
-		report := func(second int) {
-			for i := range 1000 {
-				s.Report(called(fmt.Sprint("m", i)), at(counted(3, float64(second))))
-			}
-		}
-		report(0)
-		if took := time.Since(started); took != 0 {
-			t.Errorf("reporting took %s", took)
-		}
-		time.Sleep(20*time.Second + time.Millisecond)
-		if n := f.writes.Load(); n != 1000 {
-			t.Errorf("%d writes after 20 s, want 1,000", n)
-		}
-		for i := range 10 { // all of them change all the time
-			report(i)
-			time.Sleep(time.Second)
-		}
-		if n := f.writes.Load(); n > 1000+10*statusRate {
-			t.Errorf("%d writes in 10 s more, want 50 per second", n-1000)
-		}
-		s.Report(called("m500"), at(failed(errTimeout)))
-		time.Sleep(2 * time.Second)
-		if got := f.status(t, "m500"); !strings.Contains(got, "FailedGetExternalMetric") {
-			t.Errorf("after 2 s:\n%s", got)
-		}
-	})
-}
-
 func TestStatusEntriesExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := newStatusServer(t, bareMetric("jobs")).write(t)
@@ -339,6 +300,33 @@ func TestStatusIsWrittenForTheLastOf20000Metrics(t *testing.T) {
 		clustertest.Advance((count/statusRate + 1) * time.Second)
 		if requests, writes := len(f.dynamic.Actions()), f.writes.Load(); requests != count+1 || writes != 1 {
 			t.Errorf("%d requests and %d writes, want a read of every metric and one write", requests, writes)
+		}
+	})
+}
+
+func TestConditionChangeOvertakesABacklog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const count = 3 * statusRate
+		var objects []runtime.Object
+		for i := range count {
+			objects = append(objects, bareMetric(fmt.Sprint("m", i)))
+		}
+		f := newStatusServer(t, objects...)
+		s, _ := f.write(t)
+		for value := range 2 {
+			clustertest.Advance(time.Minute)
+			for i := range count {
+				s.Report(called(fmt.Sprint("m", i)), at(counted(3, float64(value))))
+			}
+		}
+		last := fmt.Sprint("m", count-1)
+		s.Report(called(last), at(failed(errTimeout)))
+		clustertest.Advance(time.Second)
+		if got := f.status(t, last); !strings.Contains(got, "FailedGetExternalMetric") {
+			t.Errorf("after 1 s:\n%s", got)
+		}
+		if n := f.writes.Load() - count; n < statusRate || n > statusRate+1 {
+			t.Errorf("%d writes in 1 s, want %d", n, statusRate)
 		}
 	})
 }
