@@ -28,7 +28,7 @@ import (
 
 // alsoTestedBy lists the default packages, each with the other packages whose tests cover it.
 var alsoTestedBy = map[string][]string{
-	"pkg/activation":                {"pkg/decision"},
+	"pkg/activation":                {"pkg/decision", "pkg/scaling"},
 	"pkg/algorithm":                 {"pkg/decision", "test/conformance"},
 	"pkg/decision":                  {"pkg/scaling"},
 	"pkg/scaling":                   nil,
