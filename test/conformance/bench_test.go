@@ -6,45 +6,38 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/decision"
 	"github.com/dashpot-project/dashpot/test/conformance/oracle"
 )
 
-// BenchmarkStep is a sync of an HPA with one External metric, a sync each second, and the
-// samples of a scale-down window of so many seconds: from the reading to the count, which
-// the window holds. What the metric asks for falls by one each time, so the window will
-// need every sample. Of all signals that is the worst for our memory; upstream's looks at
-// every sample whatever the signal. The count that runs is the one that the window holds, so
-// that nothing is written.
-//
-// Ours is the whole reconcile. Upstream's are its two parts, calculation and
-// normalisation, without the API objects around them.
+// BenchmarkStep compares the step that the scaler and the adapter run, including activation and
+// conditions, with the HPA controller's replica calculation and behavior normalization. The
+// scale-down window holds one sample per second of a falling metric. That is Dashpot's worst case,
+// because no sample can be dropped. The HPA takes a new sample on every sync; Dashpot reuses a
+// cached one within the read interval. A speedup above 1 means that Dashpot is faster.
 func BenchmarkStep(b *testing.B) {
-	ratios := map[string]float64{}
 	for _, samples := range []int{20, 300, 3600} {
-		var ours, upstream time.Duration
-		b.Run(fmt.Sprintf("ours-%d", samples), func(b *testing.B) { ours = benchmarkOurs(b, samples) })
-		b.Run(fmt.Sprintf("upstream-%d", samples), func(b *testing.B) { upstream = benchmarkUpstream(b, samples) })
-		if ours > 0 && upstream > 0 {
-			ratios[fmt.Sprintf("upstream/ours-%d", samples)] = float64(upstream) / float64(ours)
+		var upstream time.Duration
+		b.Run(fmt.Sprintf("%d/kubernetes", samples), func(b *testing.B) { upstream = benchmarkUpstream(b, samples) })
+		for _, kind := range []string{"new-sample", "cached-sample"} {
+			b.Run(fmt.Sprintf("%d/%s", samples, kind), func(b *testing.B) {
+				if took := benchmarkDashpot(b, samples, kind == "cached-sample"); upstream > 0 {
+					b.ReportMetric(float64(upstream)/float64(took), "speedup")
+				}
+			})
 		}
 	}
-	b.Run("ratio", func(b *testing.B) {
-		for unit, ratio := range ratios {
-			b.ReportMetric(ratio, unit)
-		}
-		b.ReportMetric(0, "ns/op") // not printed: nothing is measured here
-	})
 }
 
 // highest is where the metric begins to fall.
-const highest = 2_000_000_000
+const highest = 10_000
 
 func recommended(second int) int32 { return int32(highest - second) }
 
 func benchmarkSpec(window time.Duration) algorithm.Spec {
 	behavior := algorithm.DefaultBehavior()
 	behavior.ScaleDown.Window = window
-	behavior.ScaleDown.Tolerance = 0 // so that one in two billion is a step
+	behavior.ScaleDown.Tolerance = 0
 	return algorithm.Spec{
 		Bounds:   algorithm.Bounds{Min: 1, Max: highest},
 		Metrics:  []algorithm.Metric{{Source: algorithm.ExternalSource, Target: algorithm.Target{AverageValue: 1000}}},
@@ -52,33 +45,36 @@ func benchmarkSpec(window time.Duration) algorithm.Spec {
 	}
 }
 
-func benchmarkOurs(b *testing.B, samples int) time.Duration {
-	controller := algorithm.DefaultController()
-	controller.Differences.LongMemory = true
-	series := make([]algorithm.Milli, 1)
-	in := algorithm.Input{
-		Spec:     benchmarkSpec(time.Duration(samples) * time.Second),
-		Readings: []algorithm.Reading{{Series: series}},
+type benchmarkQuery struct{}
+
+func (benchmarkQuery) Server() string { return "redis" }
+func (benchmarkQuery) String() string { return "jobs" }
+
+func benchmarkDashpot(b *testing.B, samples int, cached bool) time.Duration {
+	spec := benchmarkSpec(time.Hour)
+	step := decision.Stepper{In: decision.Input{
+		Policy: &decision.Policy{
+			Metric: "jobs", Target: 1000, Behavior: spec.Behavior, Cooldown: 5 * time.Minute, Interval: time.Second,
+			Triggers: []decision.Trigger{{Target: 1000, Query: benchmarkQuery{}}},
+		},
+		Observation: decision.Observation{Spec: highest, Status: highest, Bounds: spec.Bounds, ToZero: true, HPA: decision.HPA{Target: 1000}},
+		Elapsed:     time.Second,
+	}}
+	for second := range samples {
+		step.In.Record, step.In.Outcomes = step.Record, []decision.Outcome{{Value: float64(recommended(second))}}
+		step.Run()
 	}
-	var state algorithm.State
-	second := 0
-	step := func() algorithm.Outcome {
-		second++
-		in.Workload.Now = time.Duration(second) * time.Second
-		series[0] = 1000 * algorithm.Milli(recommended(second))
-		held := recommended(second - samples + 1)
-		in.Workload.Scale = algorithm.Scale{Spec: held, Status: held}
-		return controller.Reconcile(in, &state)
+	if cached {
+		step.In.Record, step.In.Outcomes, step.In.Elapsed = step.Record, nil, time.Millisecond
 	}
-	for range 2 * 3600 { // the memory is as long as it gets
-		step()
-	}
+	in := step.In
 	b.ReportAllocs()
 	for b.Loop() {
-		step()
+		step.In = in
+		step.Run()
 	}
-	if out := step(); out.Stabilized.Reason != algorithm.ScaleDownStabilized || out.Rescaled {
-		b.Fatalf("the window does not hold the count: %+v", out)
+	if step.Decision.Replicas != highest || step.Record.Recommended != recommended(samples-1) || step.Changed == cached {
+		b.Fatalf("the window does not hold the count: %+v", step.Decision)
 	}
 	return b.Elapsed() / time.Duration(b.N)
 }
@@ -96,10 +92,8 @@ func benchmarkUpstream(b *testing.B, samples int) time.Duration {
 		b.Fatal(err)
 	}
 	calculator := oracle.NewExternalAverage(1000, spec.Behavior.Tolerance())
-	second := samples
 	step := func() int32 {
-		second++
-		return normalizer.Normalize(highest, calculator.Replicas(1000*algorithm.Milli(recommended(second)), highest))
+		return normalizer.Normalize(highest, calculator.Replicas(1000*algorithm.Milli(recommended(samples)), highest))
 	}
 	b.ReportAllocs()
 	for b.Loop() {
