@@ -342,7 +342,7 @@ spec:
               triggers:
                 description: |-
                   triggers lists from 1 to 16 metric sources. The trigger that needs the most
-                  replicas is the desired replicas during the fallback, from 0 to 1000000.
+                  replicas is used.
                 items:
                   description: Trigger is one metric source.
                   properties:

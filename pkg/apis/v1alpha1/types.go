@@ -56,7 +56,7 @@ type StabilizedMetricList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.minReplicaCount) || !has(self.maxReplicaCount) || self.minReplicaCount <= self.maxReplicaCount",fieldPath=".minReplicaCount",message="must not be above maxReplicaCount",messageExpression="'minReplicaCount %d: must not be above maxReplicaCount %d'.format([self.minReplicaCount, self.maxReplicaCount])"
 type Spec struct {
 	// triggers lists from 1 to 16 metric sources. The trigger that needs the most
-	// replicas is the desired replicas during the fallback, from 0 to 1000000.
+	// replicas is used.
 	//
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
