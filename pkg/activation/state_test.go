@@ -28,6 +28,9 @@ func TestStates(t *testing.T) {
 		"store down at zero":        {recent, Workload{StoreDown: true}, Inactive, false},
 		"API server down":           {idle, Workload{MayRunUnseen: true}, Held, true},
 		"cpu only":                  {Triggers{Passive: true}, atFloor, Passive, false},
+		"cpu only at zero":          {Triggers{Passive: true}, Workload{WasInactive: true}, Passive, false},
+		"cpu only, store down":      {Triggers{Passive: true}, Workload{Current: 1, StoreDown: true}, Held, true},
+		"cpu only, API server down": {Triggers{Passive: true}, Workload{MayRunUnseen: true}, Passive, false},
 	} {
 		if got := policy.Settle(policy.State(c.triggers, now), c.workload); got != c.want || got.KeepsRunning() != c.running {
 			t.Errorf("%s: state %d, running %v; want %d, %v", name, got, got.KeepsRunning(), c.want, c.running)
