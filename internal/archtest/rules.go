@@ -36,6 +36,7 @@ func Rules() []Rule {
 		egress    = "pkg/egress"
 		recent    = "pkg/recent"
 		apis      = "pkg/apis/v1alpha1"
+		xsync     = "golang.org/x/sync"
 		redis     = "github.com/redis/go-redis/v9"
 		keda      = "github.com/kedacore/keda/v2"
 	)
@@ -57,17 +58,20 @@ func Rules() []Rule {
 			Package: "pkg/source/...", Imports: []string{breaker, scaling, algorithm, metadata, egress, recent},
 			Outside: []string{
 				redis, "github.com/robfig/cron/v3", "github.com/tidwall/gjson", "go.yaml.in/yaml/v3", "github.com/prometheus/common", "github.com/prometheus/client_model",
-				"sigs.k8s.io/yaml", "k8s.io/apimachinery", "golang.org/x/text/encoding/charmap",
+				"sigs.k8s.io/yaml", "k8s.io/apimachinery", "golang.org/x/text/encoding/charmap", xsync, "golang.org/x/oauth2", "github.com/youmark/pkcs8",
 			},
 		},
 		{Package: "pkg/delegate", Imports: []string{breaker}, Outside: []string{"k8s.io", "sigs.k8s.io/yaml"}},
 		{Package: "pkg/store/*", Imports: []string{breaker, scaling, algorithm, recent}, Outside: []string{redis}},
 		{Package: apis, Outside: []string{"k8s.io/apimachinery"}},
-		{Package: "pkg/cluster/...", Imports: []string{scaling, algorithm, apis}, Outside: []string{"k8s.io"}},
+		{
+			Package: "pkg/cluster/...", Imports: []string{scaling, decision, algorithm, apis, "pkg/policy", metadata, recent},
+			Outside: []string{"k8s.io", "sigs.k8s.io/yaml", xsync},
+		},
 		{Package: "pkg/watch", Imports: []string{scaling}},
 		{
-			Package: "pkg/externalscaler", Imports: []string{scaling},
-			Outside: []string{"google.golang.org/grpc", keda + "/pkg/scalers/externalscaler"},
+			Package: "pkg/externalscaler", Imports: []string{scaling, algorithm, "pkg/policy", recent},
+			Outside: []string{"google.golang.org/grpc", keda + "/pkg/scalers/externalscaler", xsync},
 		},
 		{
 			Package: "pkg/externalmetrics", Imports: []string{scaling},
