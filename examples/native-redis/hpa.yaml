@@ -21,13 +21,13 @@ spec:
         type: AverageValue
         averageValue: "1"
   behavior:
+    # The HPA ignores changes of up to 10%. If your cluster supports it, add
+    # tolerance: "0" to both directions (docs/reference/compatibility.md).
     scaleUp:
-      tolerance: "0"
       stabilizationWindowSeconds: 0
       selectPolicy: Max
       policies: [{type: Pods, value: 100000, periodSeconds: 1}]
     scaleDown:
-      tolerance: "0"
       stabilizationWindowSeconds: 0
       selectPolicy: Max
       policies: [{type: Pods, value: 100000, periodSeconds: 1}]
