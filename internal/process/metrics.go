@@ -27,8 +27,8 @@ type Metrics struct {
 
 // NewMetrics returns metrics with a registry of their own.
 func NewMetrics() *Metrics {
-	// From 0.5 ms, a decision over a near Redis, to 4 s, beyond every deadline.
-	buckets := prometheus.ExponentialBuckets(0.0005, 2, 14)
+	// From 0.5 ms (a nearby Redis) to 65 s (a slow source with a long timeout).
+	buckets := prometheus.ExponentialBuckets(0.0005, 2, 18)
 	histogram := func(name, help string, labels ...string) *prometheus.HistogramVec {
 		return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets}, labels)
 	}

@@ -15,6 +15,10 @@ import (
 // the answer says which check it was.
 const probeTimeout = 900 * time.Millisecond
 
+// startupTimeout bounds a round of checks during startup, when no kubelet is waiting. The
+// first connection to a distant Redis can take longer than probeTimeout.
+const startupTimeout = time.Minute
+
 // readyPoll is how often a process that starts looks whether it is ready.
 const readyPoll = 200 * time.Millisecond
 
@@ -70,14 +74,16 @@ func (p *Probes) Drain() { p.draining.Store(true) }
 func (p *Probes) Serving() bool { return p.awaited.Load() && !p.draining.Load() }
 
 // Ready returns nil, or every reason why the process cannot answer.
-func (p *Probes) Ready(ctx context.Context) error { return errors.Join(p.reasons(ctx)...) }
+func (p *Probes) Ready(ctx context.Context) error {
+	return errors.Join(p.reasons(ctx, probeTimeout)...)
+}
 
 // reasons are why the process cannot answer, each by itself.
-func (p *Probes) reasons(ctx context.Context) []error {
+func (p *Probes) reasons(ctx context.Context, timeout time.Duration) []error {
 	if p.draining.Load() {
 		return []error{ErrDraining}
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var reasons []error
 	for _, c := range *p.checks.Load() {
@@ -95,7 +101,7 @@ func (p *Probes) Await(ctx context.Context, log *slog.Logger) bool {
 	defer ticker.Stop()
 	var last []string
 	for {
-		reasons := p.reasons(ctx)
+		reasons := p.reasons(ctx, startupTimeout)
 		var faults []string
 		for _, err := range reasons {
 			faults = append(faults, fault(err))

@@ -141,3 +141,17 @@ func TestServing(t *testing.T) {
 	probes.Drain()
 	want("ending", "0")
 }
+
+func TestStartupWaitsForCheckSlowerThanProbe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		probes := NewProbes(Once(Check{"store", func(ctx context.Context) error {
+			time.Sleep(5 * probeTimeout)
+			return ctx.Err()
+		}}))
+		ctx, cancel := context.WithCancel(t.Context())
+		defer time.AfterFunc(time.Hour, cancel).Stop()
+		if !probes.Await(ctx, slog.New(slog.DiscardHandler)) || probes.Ready(ctx) != nil {
+			t.Error("the process never became ready")
+		}
+	})
+}
