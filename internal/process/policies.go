@@ -19,6 +19,7 @@ func (m *Metrics) ShowPolicies(decisions func() []scaling.Decision) {
 type policyCollector struct {
 	decisions                                                               func() []scaling.Decision
 	reading, recommended, decided, current, active, held, failing, degraded *prometheus.Desc
+	byDependency                                                            *prometheus.Desc
 }
 
 func newPolicyCollector(decisions func() []scaling.Decision) *policyCollector {
@@ -35,18 +36,21 @@ func newPolicyCollector(decisions func() []scaling.Decision) *policyCollector {
 		held:        gauge("held", "1 if the replica count is held because of a failure."),
 		failing:     gauge("failing", "1 if the last request returned an error instead of a metric value."),
 		degraded:    gauge("degraded", "1 if the state store or the Kubernetes API server is unavailable. Triggers with a behavior then do not scale down."),
+		byDependency: prometheus.NewDesc("dashpot_degraded_policies",
+			"Number of policies whose last decision was made while a dependency (store or api_server) was unavailable.", []string{"dependency"}, nil),
 	}
 }
 
 // Describe implements prometheus.Collector.
 func (c *policyCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.reading, c.recommended, c.decided, c.current, c.active, c.held, c.failing, c.degraded} {
+	for _, d := range []*prometheus.Desc{c.reading, c.recommended, c.decided, c.current, c.active, c.held, c.failing, c.degraded, c.byDependency} {
 		descs <- d
 	}
 }
 
 // Collect implements prometheus.Collector.
 func (c *policyCollector) Collect(samples chan<- prometheus.Metric) {
+	var withoutStore, withoutAPIServer float64
 	for _, d := range latest(c.decisions()) {
 		if d.Native && errors.Is(d.Err, scaling.ErrUnobserved) { // no HPA asks for it, or not yet
 			continue
@@ -56,6 +60,8 @@ func (c *policyCollector) Collect(samples chan<- prometheus.Metric) {
 		}
 		send(c.failing, flag(d.Err != nil))
 		send(c.degraded, flag(d.Degraded || d.Stale))
+		withoutStore += flag(d.Degraded)
+		withoutAPIServer += flag(d.Stale)
 		if d.Decider >= 0 && d.Decider < len(d.Basis.Readings) {
 			send(c.reading, d.Basis.Readings[d.Decider].Value)
 		}
@@ -74,6 +80,8 @@ func (c *policyCollector) Collect(samples chan<- prometheus.Metric) {
 		send(c.active, flag(d.Active))
 		send(c.held, flag(d.Held != nil))
 	}
+	samples <- prometheus.MustNewConstMetric(c.byDependency, prometheus.GaugeValue, withoutStore, "store")
+	samples <- prometheus.MustNewConstMetric(c.byDependency, prometheus.GaugeValue, withoutAPIServer, "api_server")
 }
 
 // labels is what tells one policy's series from another's.

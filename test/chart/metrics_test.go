@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -172,5 +173,27 @@ func TestExpressionsAreQueries(t *testing.T) {
 		if response.Body.Close(); response.StatusCode != http.StatusOK {
 			t.Errorf("%s: Prometheus says %s to %s", place, response.Status, expression)
 		}
+	}
+}
+
+func TestAlertsNameTheUnavailableDependency(t *testing.T) {
+	server, all := prometest.Start(t), expressions(t)
+	for _, test := range []struct {
+		decision      scaling.Decision
+		fires, silent string
+	}{
+		{scaling.Decision{Stale: true}, "DashpotAPIServerUnavailable", "DashpotStoreAway"},
+		{scaling.Decision{Degraded: true}, "DashpotStoreAway", "DashpotAPIServerUnavailable"},
+	} {
+		m := process.NewMetrics()
+		m.ShowPolicies(func() []scaling.Decision { return []scaling.Decision{test.decision} })
+		recorder := httptest.NewRecorder()
+		m.Handler().ServeHTTP(recorder, httptest.NewRequest(http.MethodGet, "/metrics", http.NoBody))
+		for _, sample := range regexp.MustCompile(`(?m)^(dashpot_.*) (\S+)$`).FindAllStringSubmatch(recorder.Body.String(), -1) {
+			value, _ := strconv.ParseFloat(sample[2], 64)
+			server.Set(sample[1], value)
+		}
+		server.Await(all["alert "+test.fires], "1")
+		server.Await("absent("+all["alert "+test.silent]+")", "1")
 	}
 }

@@ -42,12 +42,19 @@ spec:
         summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has its replica count held because of a failure.` }}'
         description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
     - alert: DashpotStoreAway
-      expr: count by (job) (max by (job, namespace, kind, name, record) (dashpot_policy_degraded) == 1)
+      expr: max by (job) (dashpot_degraded_policies{dependency="store"}) > 0
       for: 5m
       labels: {severity: warning}
       annotations:
         summary: '{{ `{{ $labels.job }} cannot use its Redis state store ({{ $value }} policies affected).` }}'
         description: Triggers with a behavior do not scale down. Check Redis and the Dashpot logs.
+    - alert: DashpotAPIServerUnavailable
+      expr: max by (job) (dashpot_degraded_policies{dependency="api_server"}) > 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ `{{ $labels.job }} cannot reach the Kubernetes API server ({{ $value }} policies affected).` }}'
+        description: Triggers with a behavior do not scale down. Check the API server and any NetworkPolicy that limits Dashpot's egress.
     - alert: DashpotSlow
       expr: histogram_quantile(0.99, sum by (job, le) (rate(dashpot_rpc_duration_seconds_bucket{method=~".*/(IsActive|GetMetrics|GetMetricSpec)"}[5m]))) > 1
       for: 10m
