@@ -128,6 +128,14 @@ adapter:
     limits: {memory: 512Mi}
   # -- Maximum policies (Dashpot triggers and StabilizedMetrics) per pod. Raise the memory limit with it.
   maxPolicies: 20000
+  # -- Use the node's network, for clusters whose API server cannot reach pod IPs (overlay networks on managed clusters). Needs one node per pod, and sets `--decisions=off`.
+  hostNetwork: false
+  # -- Pod DNS policy. Defaults to `ClusterFirstWithHostNet` with `hostNetwork`, otherwise `ClusterFirst`.
+  dnsPolicy: ""
+  # -- Container port of the external metrics API. The API server must be able to reach it. With `hostNetwork`, it must be free on the node.
+  httpsPort: 6443
+  # -- Container port for probes, metrics and `/v1`. With `hostNetwork`, it must be free on the node.
+  httpPort: 8080
   # -- API group to serve. HPAs use only the default; choose another to test next to an existing adapter.
   apiGroup: external.metrics.k8s.io
   apiService:
@@ -199,11 +207,9 @@ rbac:
   # -- Add StabilizedMetrics to the default `view` (read), `edit` and `admin` (write) roles.
   aggregateToDefaultRoles: false
 
-# -- Pod security context. On OpenShift, set `runAsUser` and `runAsGroup` to `null`.
+# -- Pod security context. The images run as user and group 65532. The chart sets neither, so that OpenShift can assign its own.
 podSecurityContext:
   runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
   seccompProfile: {type: RuntimeDefault}
 # -- Container security context.
 securityContext:

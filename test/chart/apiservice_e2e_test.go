@@ -78,7 +78,10 @@ func TestAPIService(t *testing.T) {
 		}
 		wantHolder(t, kedas)
 	})
-	t.Run("takeOver", func(t *testing.T) {
+	t.Run("takeOver from an adapter without TLS verification", func(t *testing.T) {
+		if _, err := kubectl(t, "", "patch", "apiservice", place, "--type=merge", `--patch={"spec": {"caBundle": null, "insecureSkipTLSVerify": true}}`); err != nil {
+			t.Fatal(err)
+		}
 		h.install(t, namespace, "adapter.enabled=true,adapter.apiService.takeOver=true", h.ownership()...)
 		wantHolder(t, ours)
 	})

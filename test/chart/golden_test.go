@@ -47,7 +47,7 @@ func TestValueSetsRenderTheirFeatures(t *testing.T) {
 	for set, wants := range map[string][]string{
 		"delegation": {"caFile: /etc/dashpot/delegates/keda.crt", "keda.crt: ", "checksum/delegates"},
 		"native":     {"resources: [secrets]", "apiGroups: [metrics.k8s.io]"},
-		"trial":      {"value: redis://dashpot-trial-redis:6379", "volumeClaimTemplates:", "kind: NetworkPolicy"},
+		"trial":      {"value: redis://dashpot-trial-redis:6379", "volumeClaimTemplates:", "runAsUser: 999", "kind: NetworkPolicy"},
 		"monitored":  {"selfSigned: {}", "inject-ca-from: dashpot/dashpot-adapter", "release: kube-prometheus-stack", "grafana_folder: Autoscaling"},
 	} {
 		manifest := renderSet(t, set).Manifest

@@ -83,6 +83,7 @@ func TestChecks(t *testing.T) {
 		{"redis.url=redis://r,additionalLabels.app\\.kubernetes\\.io/component=x", "additionalLabels has app.kubernetes.io/component, which is reserved"},
 		{"redis.url=redis://r,additionalLabels.helm\\.sh/chart=x", "additionalLabels has helm.sh/chart, which is reserved"},
 		{"redis.url=redis://r,additionalLabels.team=a,scaler.podLabels.team=b", "scaler.podLabels and additionalLabels both have team"},
+		{"redis.url=redis://r,adapter.enabled=true,adapter.apiService.takeOver=true,adapter.httpPort=6443", "are both 6443"},
 		{"redis.url=redis://r,httpTLS=true", "httpTLS is set without scaler.tls.existingSecret"},
 		{"redis.url=redis://r,httpTLS=true,scaler.tls.existingSecret=s,prometheus.serviceMonitor.enabled=true", "prometheus.serviceMonitor.tlsConfig is empty"},
 		{"redis.url=redis://r,networkPolicy.enabled=true,prometheus.serviceMonitor.enabled=true", "networkPolicy.httpFrom is empty"},

@@ -62,6 +62,24 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- end }}
 {{- end -}}
 
+{{/* Arguments of both programs. */}}
+{{- define "dashpot.commonArgs" -}}
+- --log-level={{ .Values.logLevel }}
+- --log-format={{ .Values.logFormat }}
+{{- with .Values.instance }}
+- {{ printf "--instance=%s" . | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* podSecurityContext without the fields that are set to null. */}}
+{{- define "dashpot.podSecurityContext" -}}
+{{- range $field, $value := .Values.podSecurityContext }}
+{{- if not (kindIs "invalid" $value) }}
+{{ $field }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/* Arguments of a program with a certificate. */}}
 {{- define "dashpot.tlsArgs" -}}
 - --tls-min-version={{ .Values.tlsMinVersion }}

@@ -44,8 +44,12 @@ spec:
     name: {{ include "dashpot.adapter" . }}
     namespace: {{ .Release.Namespace | quote }}
     port: 443
-  # Said, because a server that had this place before may have had it otherwise.
+  {{- /* The API server omits a false value, which Argo CD reports as drift. Write it only to
+         override the true of a previous owner. */}}
+  {{- $existing := lookup "apiregistration.k8s.io/v1" "APIService" "" (printf "v1beta1.%s" .Values.adapter.apiGroup) | default dict }}
+  {{- if dig "spec" "insecureSkipTLSVerify" false $existing }}
   insecureSkipTLSVerify: false
+  {{- end }}
   {{- with $caBundle }}
   caBundle: {{ . }}
   {{- end }}

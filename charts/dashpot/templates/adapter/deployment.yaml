@@ -1,4 +1,10 @@
 {{- if .Values.adapter.enabled }}
+{{- /* helm upgrade --reuse-values does not fill in values that the previous chart lacked. */}}
+{{- $httpsPort := int (.Values.adapter.httpsPort | default 6443) }}
+{{- $httpPort := int (.Values.adapter.httpPort | default 8080) }}
+{{- if eq $httpsPort $httpPort }}
+{{- fail (printf "adapter.httpsPort and adapter.httpPort are both %d: use different ports" $httpPort) }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -7,9 +13,14 @@ metadata:
   labels: {{- include "dashpot.labels" (list . "adapter") | nindent 4 }}
 spec:
   replicas: {{ .Values.adapter.replicaCount }}
-  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
+    {{- if .Values.adapter.hostNetwork }}
+    # A new pod may need the host ports of an old one.
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 1}
+    {{- else }}
+    # Keep full capacity during a rollout: scaling stops while no pod is available.
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+    {{- end }}
   selector:
     matchLabels: {{- include "dashpot.selector" (list . "adapter") | nindent 6 }}
   template:
@@ -34,10 +45,16 @@ spec:
       {{- end }}
     spec:
       serviceAccountName: {{ include "dashpot.adapterServiceAccount" . | quote }}
+      {{- if .Values.adapter.hostNetwork }}
+      hostNetwork: true
+      {{- end }}
+      {{- if or .Values.adapter.dnsPolicy .Values.adapter.hostNetwork }}
+      dnsPolicy: {{ .Values.adapter.dnsPolicy | default "ClusterFirstWithHostNet" }}
+      {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.podSecurityContext }}
+      {{- with include "dashpot.podSecurityContext" . | fromYaml }}
       securityContext: {{- toYaml . | nindent 8 }}
       {{- end }}
       containers:
@@ -45,19 +62,19 @@ spec:
         image: "{{ .Values.adapter.image.repository }}:{{ .Values.adapter.image.tag | default .Chart.AppVersion }}"
         imagePullPolicy: {{ .Values.adapter.image.pullPolicy }}
         args:
-        - --https-address=:6443
-        - --http-address=:8080
+        - --https-address=:{{ $httpsPort }}
+        - --http-address=:{{ $httpPort }}
+        {{- if .Values.adapter.hostNetwork }}
+        # On the host network, every process on the node would count as a local client.
+        - --decisions=off
+        {{- end }}
         - --tls-cert=/etc/dashpot/tls/tls.crt
         - --tls-key=/etc/dashpot/tls/tls.key
         {{- include "dashpot.tlsArgs" . | trim | nindent 8 }}
         - --api-group={{ .Values.adapter.apiGroup }}
         - --lease-name={{ include "dashpot.adapter" . }}
         - --max-policies={{ int .Values.adapter.maxPolicies }}
-        - --log-level={{ .Values.logLevel }}
-        - --log-format={{ .Values.logFormat }}
-        {{- with .Values.instance }}
-        - {{ printf "--instance=%s" . | quote }}
-        {{- end }}
+        {{- include "dashpot.commonArgs" . | nindent 8 }}
         {{- if .Values.adapter.delegates }}
         - --delegates-file=/etc/dashpot/delegates/delegates.yaml
         {{- end }}
@@ -73,8 +90,8 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         ports:
-        - {name: https, containerPort: 6443}
-        - {name: http, containerPort: 8080}
+        - {name: https, containerPort: {{ $httpsPort }}}
+        - {name: http, containerPort: {{ $httpPort }}}
         livenessProbe:
           httpGet: {path: /healthz, port: http{{ if .Values.httpTLS }}, scheme: HTTPS{{ end }}}
           periodSeconds: 10

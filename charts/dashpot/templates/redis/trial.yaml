@@ -21,7 +21,10 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
-        {{- if .Values.podSecurityContext.runAsUser }}
+        {{- /* The image starts as root, so it needs a user unless the platform assigns one. */}}
+        {{- $context := .Values.podSecurityContext | default dict }}
+        {{- $assigned := or (.Capabilities.APIVersions.Has "security.openshift.io/v1") (hasKey $context "runAsUser") }}
+        {{- if or $context.runAsUser (not $assigned) }}
         runAsUser: 999 # the image's user
         runAsGroup: 999
         fsGroup: 999

@@ -40,7 +40,7 @@ spec:
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.podSecurityContext }}
+      {{- with include "dashpot.podSecurityContext" . | fromYaml }}
       securityContext: {{- toYaml . | nindent 8 }}
       {{- end }}
       containers:
@@ -61,11 +61,7 @@ spec:
         {{- end }}
         - --max-policies={{ int .Values.scaler.maxPolicies }}
         - --max-streams={{ int .Values.scaler.maxStreams }}
-        - --log-level={{ .Values.logLevel }}
-        - --log-format={{ .Values.logFormat }}
-        {{- with .Values.instance }}
-        - {{ printf "--instance=%s" . | quote }}
-        {{- end }}
+        {{- include "dashpot.commonArgs" . | nindent 8 }}
         {{- if .Values.scaler.delegates }}
         - --delegates-file=/etc/dashpot/delegates/delegates.yaml
         {{- end }}

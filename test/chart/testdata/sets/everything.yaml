@@ -47,6 +47,9 @@ adapter:
   resources:
     requests: {cpu: "1", memory: 512Mi}
   maxPolicies: 20000
+  hostNetwork: true
+  httpsPort: 16443
+  httpPort: 18080
   apiGroup: external.dashpot.dev
   apiService: {takeOver: true}
   serviceAccount: {create: false, name: adapting}
