@@ -19,6 +19,16 @@ additionalLabels: {}
 tlsMinVersion: "1.3"
 # -- Use TLS on the HTTP port (probes, metrics, `/v1`). The scaler then requires `scaler.tls.existingSecret`.
 httpTLS: false
+# -- Watch only these namespaces, which saves memory in large clusters. Empty means all. Does not narrow the ClusterRoles.
+watchNamespaces: []
+
+sources:
+  # -- Timeout of a source read, unless the trigger sets its own. Empty means `3s`.
+  timeout: ""
+  # -- Maximum size of a response from an HTTP source. 0 means 64 MiB.
+  maxResponseBytes: 0
+  # -- Maximum concurrent requests from a Dashpot pod to one HTTP source. 0 means 32.
+  maxConnections: 0
 
 # The Redis that stores scaling state. Set one of url, existingSecret and trial.enabled.
 # Without Redis, state is kept in memory and replicaCount must be 1.
@@ -29,6 +39,21 @@ redis:
   existingSecret: ""
   # -- Key of the URL in that Secret.
   existingSecretKey: url
+  # -- Timeout of one round trip. Raise it for a distant Redis. Empty means `50ms`.
+  timeout: ""
+  # -- Timeout for connecting. Empty means `2s`.
+  connectTimeout: ""
+  tls:
+    # -- Secret with a CA bundle or client certificate for a `rediss` URL.
+    existingSecret: ""
+    # -- Key of the CA bundle in that Secret. Empty uses the system CAs.
+    caKey: ca.crt
+    # -- Key of the client certificate in that Secret, such as `tls.crt`.
+    certKey: ""
+    # -- Key of the client's private key in that Secret, such as `tls.key`.
+    keyKey: ""
+    # -- Name expected in the Redis certificate, if it differs from the host.
+    serverName: ""
   trial:
     # -- Deploy a Redis **for evaluation only**: one node, no password. State is lost with its pod or volume.
     enabled: false
@@ -63,6 +88,8 @@ scaler:
   resources:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 1Gi}
+  # -- Namespace of the Secrets and ConfigMaps that ClusterTriggerAuthentications refer to. Defaults to `networkPolicy.kedaNamespace`.
+  kedaNamespace: ""
   # -- Maximum open `external-push` streams per pod. Raise the memory limit with it.
   maxStreams: 10000
   # -- Maximum policies (Dashpot triggers and StabilizedMetrics) per pod. Raise the memory limit with it.
@@ -202,7 +229,7 @@ rbac:
   create: true
   # -- Grant read access to pods, pod metrics and scale subresources. Required by `cpu` and `memory` triggers.
   podMetrics: false
-  # -- Namespaces in which Dashpot may read Secrets, for a StabilizedMetric's `secretRef`. `["*"]` means all.
+  # -- Namespaces in which Dashpot may read Secrets and ConfigMaps, for a TriggerAuthentication or a StabilizedMetric's `secretRef`. A ClusterTriggerAuthentication needs KEDA's namespace. `["*"]` means all.
   secretNamespaces: []
   # -- Add StabilizedMetrics to the default `view` (read), `edit` and `admin` (write) roles.
   aggregateToDefaultRoles: false

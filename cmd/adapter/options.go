@@ -39,9 +39,7 @@ func parse(args []string, getenv func(string) string, out io.Writer) (options, e
 	if found := validation.IsDNS1123Subdomain(o.apiGroup); len(found) > 0 || !strings.Contains(o.apiGroup, ".") {
 		flags.Problem("--api-group is %q; it must be a DNS name of at least two parts, such as external.metrics.k8s.io", o.apiGroup)
 	}
-	if found := validation.IsDNS1123Label(o.namespace); len(found) > 0 {
-		flags.Problem("--namespace is %q; it must be the name of a namespace: up to 63 lowercase letters, digits or '-', starting and ending with a letter or digit", o.namespace)
-	}
+	flags.CheckNamespace("namespace", o.namespace)
 	if found := validation.IsDNS1123Subdomain(o.leaseName); len(found) > 0 {
 		flags.Problem("--lease-name is %q; it must be the name of a Lease: up to 253 lowercase letters, digits, '-' or '.', starting and ending with a letter or digit", o.leaseName)
 	}

@@ -32,6 +32,7 @@ func run(ctx context.Context, o options, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
+	clients.Namespaces = o.WatchNamespaces
 	observer, err := cluster.New(clients, cluster.Options{Native: true})
 	if err != nil {
 		return err
@@ -41,7 +42,9 @@ func run(ctx context.Context, o options, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	triggers := source.New(source.Options{Addresses: o.Addresses, Delegates: delegates, Pods: pods})
+	sources := o.SourceOptions()
+	sources.Delegates, sources.Pods, sources.Endpoints = delegates, pods, clients.ServiceEndpoints
+	triggers := source.New(sources)
 	defer triggers.Close()
 	policies, err := cluster.NewPolicies(clients, policy.Parser{Sources: triggers}, cluster.PoliciesOptions{})
 	if err != nil {
@@ -74,7 +77,7 @@ func (p parts) run(ctx context.Context) (err error) {
 	if err != nil {
 		return nil // only the end of the context ends the search
 	}
-	records, err := process.OpenRecords(p.options.RedisURL, instance)
+	records, err := process.OpenRecords(p.options.RedisURL, p.options.StoreOptions(instance, p.Log))
 	if err != nil {
 		return err
 	}

@@ -237,7 +237,7 @@ func TestRedisRightsAtASentinel(t *testing.T) {
 // does is refused.
 func TestNoRightTooMany(t *testing.T) {
 	_, admin := queue(t)
-	url := "redis://dashpot:secret@" + admin.Options().Addr
+	url := "redis://dashpot:secret@" + admin.Options().Addr + "/1"
 	rights := aclUser(t, "dashpot")
 	for i, right := range rights {
 		if right == "-@all" || strings.HasPrefix(right, "reset") {

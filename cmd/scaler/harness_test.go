@@ -43,7 +43,7 @@ func startScaler(t *testing.T, args ...string) *scaler {
 // startBlindScaler is startScaler, but its triggers may not.
 func startBlindScaler(t *testing.T, args ...string) *scaler {
 	t.Helper()
-	o, err := parse(append([]string{"--grpc-address=127.0.0.1:0", "--http-address=127.0.0.1:0", "--observe=off"}, args...),
+	o, err := parse(append([]string{"--grpc-address=127.0.0.1:0", "--http-address=127.0.0.1:0", "--observe=off", "--redis-timeout=1s"}, args...),
 		func(string) string { return "" }, io.Discard)
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,6 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/cluster"
 	"github.com/dashpot-project/dashpot/pkg/externalscaler"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
-	"github.com/dashpot-project/dashpot/pkg/source"
 )
 
 // kubernetes is the cluster that a process observes; clients is nil if it observes
@@ -43,6 +42,7 @@ func observe(o options, log *slog.Logger) (kubernetes, error) {
 	if err != nil {
 		return kubernetes{}, err
 	}
+	clients.Namespaces = o.WatchNamespaces
 	observer, err := cluster.New(clients, cluster.Options{})
 	if err != nil {
 		return kubernetes{}, err
@@ -62,14 +62,6 @@ func (k kubernetes) follow(parser cluster.PolicyParser) (kubernetes, error) {
 	policies, err := cluster.NewPolicies(*k.clients, parser, cluster.PoliciesOptions{Lazy: true})
 	k.policies = policies
 	return k, err
-}
-
-// measures is what measures pods; nil if no cluster is observed.
-func (k kubernetes) measures() source.Pods {
-	if k.pods == nil {
-		return nil
-	}
-	return k.pods
 }
 
 // view is the observer for the evaluator.

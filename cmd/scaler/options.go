@@ -18,10 +18,11 @@ const (
 // options are what a command line asks for. A value of parse is valid.
 type options struct {
 	process.Options
-	grpcAddress string
-	observe     string
-	maxStreams  int
-	reflection  bool
+	grpcAddress   string
+	observe       string
+	maxStreams    int
+	reflection    bool
+	kedaNamespace string
 }
 
 // parse reads a command line. Its error names every problem at once: the flag, its
@@ -32,6 +33,7 @@ func parse(args []string, getenv func(string) string, out io.Writer) (options, e
 	flags.StringVar(&o.grpcAddress, "grpc-address", ":9090", "listen address (HOST:PORT) of the gRPC server that KEDA calls")
 	flags.StringVar(&o.observe, "observe", observeAuto, "read current replicas and HPAs from the Kubernetes API: on, off or auto (on if credentials are found)")
 	flags.IntVar(&o.maxStreams, "max-streams", 50_000, "maximum number of open external-push streams; further workloads are activated by KEDA's polling")
+	flags.StringVar(&o.kedaNamespace, "keda-namespace", "keda", "namespace of the Secrets and ConfigMaps that ClusterTriggerAuthentications refer to")
 	flags.BoolVar(&o.reflection, "grpc-reflection", false, "enable gRPC server reflection")
 	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "PEM CA bundle for verifying gRPC client certificates; enables mTLS")
 	if err := flags.Read(args, getenv); err != nil {
@@ -39,6 +41,7 @@ func parse(args []string, getenv func(string) string, out io.Writer) (options, e
 	}
 	flags.CheckAddress("grpc-address", o.grpcAddress)
 	flags.CheckDistinct("grpc-address", o.grpcAddress)
+	flags.CheckNamespace("keda-namespace", o.kedaNamespace)
 	flags.CheckCount("max-streams", o.maxStreams)
 	if modes := []string{observeAuto, observeOn, observeOff}; !slices.Contains(modes, o.observe) {
 		flags.Problem("--observe is %q; it must be one of %s", o.observe, strings.Join(modes, ", "))

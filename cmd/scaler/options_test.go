@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -26,9 +27,10 @@ func TestParseDefaults(t *testing.T) {
 	got, err := parse(nil, environment(nil), &bytes.Buffer{})
 	want := options{
 		Options:     process.Options{HTTPAddress: ":8080", LogLevel: slog.LevelInfo, LogFormat: "text", Decisions: httpapi.Local, TLS: process.TLSOptions{MinVersion: tls.VersionTLS13}, MaxPolicies: 200_000, ForgetAfter: time.Hour},
-		grpcAddress: ":9090", observe: observeAuto, maxStreams: 50_000,
+		grpcAddress: ":9090", observe: observeAuto, maxStreams: 50_000, kedaNamespace: "keda",
 	}
-	if err != nil || got != want {
+	want.Connections = got.Connections // tested in internal/process
+	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, error %v; want %+v", got, err, want)
 	}
 }
@@ -66,7 +68,7 @@ func TestParseNamesEveryProblem(t *testing.T) {
 		`--max-policies is 0; it must be from 1 to 2147483647`, `--max-streams is -1; it must be from 1`,
 		`--max-per-namespace is -1; it must be from 1`, `--decisions is "some"; it must be one of local, all, off`,
 		`--allow-address is "10.*"; it must be a network`, `--deny-address is "10.1.2.3/8"; it must be a network`,
-		`--forget-after is 9m59s; it must be from 10m to 24h`,
+		`--forget-after is 9m59s; it must be from 10m to 720h`,
 		`--tls-client-ca is "ca" without --tls-cert`, `--log-level is "loud"; it must be debug, info, warn or error`,
 		`--log-format is "xml"; it must be text or json`, `--redis-url: `, `argument "extra" is not a flag`,
 	} {

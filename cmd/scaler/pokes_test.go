@@ -11,6 +11,7 @@ import (
 	"github.com/dashpot-project/dashpot/internal/process"
 	"github.com/dashpot-project/dashpot/internal/redistest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
+	"github.com/dashpot-project/dashpot/pkg/store/redisstore"
 	"github.com/dashpot-project/dashpot/pkg/watch"
 )
 
@@ -83,7 +84,7 @@ func TestPokeWithoutRedis(t *testing.T) {
 
 func mustOpen(t *testing.T, url string) process.Records {
 	t.Helper()
-	opened, err := process.OpenRecords(url, "test")
+	opened, err := process.OpenRecords(url, redisstore.Options{Instance: "test", Timeout: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dashpot-project/dashpot/internal/httpapi"
 	"github.com/dashpot-project/dashpot/internal/process"
+	"github.com/dashpot-project/dashpot/pkg/cluster"
 	"github.com/dashpot-project/dashpot/pkg/externalscaler"
 	"github.com/dashpot-project/dashpot/pkg/policy"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
@@ -28,7 +29,12 @@ func run(ctx context.Context, o options, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	triggers := source.New(source.Options{Addresses: o.Addresses, Delegates: delegates, Pods: view.measures()})
+	sources := o.SourceOptions()
+	sources.Delegates = delegates
+	if view.clients != nil {
+		sources.Pods, sources.Endpoints = view.pods, view.clients.ServiceEndpoints
+	}
+	triggers := source.New(sources)
 	defer triggers.Close()
 	if view, err = view.follow(policy.Parser{Sources: triggers}); err != nil {
 		return err
@@ -52,7 +58,7 @@ func (p parts) run(ctx context.Context) (err error) {
 	if err != nil {
 		return nil // only the end of the context ends the search
 	}
-	records, err := process.OpenRecords(p.options.RedisURL, instance)
+	records, err := process.OpenRecords(p.options.RedisURL, p.options.StoreOptions(instance, p.Log))
 	if err != nil {
 		return err
 	}
@@ -71,7 +77,12 @@ func (p parts) run(ctx context.Context) (err error) {
 	p.Metrics.ShowPolicies(evaluator.Current)
 	p.Mux.Handle("/v1/", httpapi.New(p.options.Decisions, evaluator, pokes.send, p.Log))
 	parser := externalscaler.Cached(policy.Parser{Sources: p.triggers}, p.options.MaxPolicies)
-	kedaDoor := p.door(externalscaler.New(evaluator, parser, watcher, p.view.metrics()))
+	service := externalscaler.New(evaluator, parser, watcher, p.view.metrics())
+	if p.view.clients != nil {
+		service = service.WithTriggers(cluster.NewTriggers(*p.view.clients, p.view.observer, policy.Parser{Sources: p.triggers},
+			cluster.TriggersOptions{KEDANamespace: p.options.kedaNamespace}))
+	}
+	kedaDoor := p.door(service)
 
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return p.view.run(ctx) })

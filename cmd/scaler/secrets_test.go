@@ -48,7 +48,7 @@ type wholeProgram struct {
 func startProgram(t *testing.T, args ...string) *wholeProgram {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], append([]string{
-		"--grpc-address=127.0.0.1:0", "--http-address=127.0.0.1:0", "--observe=off",
+		"--grpc-address=127.0.0.1:0", "--http-address=127.0.0.1:0", "--observe=off", "--redis-timeout=1s",
 		"--log-level=debug", "--log-format=json",
 	}, args...)...)
 	cmd.Env = append(os.Environ(), programVariable+"=1", "NO_PROXY=*", "no_proxy=*")

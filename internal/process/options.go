@@ -18,7 +18,6 @@ import (
 	"github.com/dashpot-project/dashpot/internal/httpapi"
 	"github.com/dashpot-project/dashpot/pkg/delegate"
 	"github.com/dashpot-project/dashpot/pkg/egress"
-	"github.com/dashpot-project/dashpot/pkg/store/redisstore"
 )
 
 // redisURLVariable holds the URL where a password must not be on the command line.
@@ -29,6 +28,7 @@ const kubeconfigVariable = "KUBECONFIG"
 
 // Options are what every program's command line asks for.
 type Options struct {
+	Connections
 	HTTPAddress string
 	// RedisURL is empty for the memory store.
 	RedisURL string
@@ -93,6 +93,7 @@ func NewFlags(program, server string, common *Options, out io.Writer) *Flags {
 	f.SortFlags = false
 	f.StringVar(&common.HTTPAddress, "http-address", ":8080", "listen address (HOST:PORT) for health probes, Prometheus metrics and the /v1 API")
 	f.StringVar(&common.RedisURL, "redis-url", "", "URL of the Redis that stores scaling state (redis://, redis-sentinel:// or redis-cluster://; rediss for TLS); if empty, state is kept in memory, which supports only one pod; defaults to $"+redisURLVariable)
+	f.addConnections(&common.Connections)
 	f.StringVar(&common.Instance, "instance", "", "name that separates this cluster's state from other clusters in the same Redis; defaults to the UID of kube-system, or \"default\" without a cluster")
 	f.StringVar(&common.Kubeconfig, "kubeconfig", "", "path to a kubeconfig file; defaults to $"+kubeconfigVariable+", then the pod's service account")
 	f.StringArrayVar(&f.delegates, "delegate", nil, "another external metrics adapter to read from, as NAME=https://HOST[:PORT]; repeatable")
@@ -102,7 +103,7 @@ func NewFlags(program, server string, common *Options, out io.Writer) *Flags {
 	f.StringVar(&f.decisions, "decisions", string(httpapi.Local), "access to /v1/policies: local (loopback clients, such as kubectl port-forward), all or off")
 	f.IntVar(&common.MaxPolicies, "max-policies", 200_000, "maximum number of policies (Dashpot triggers and StabilizedMetrics) tracked")
 	f.IntVar(&common.MaxPerNamespace, "max-per-namespace", 0, "maximum number of policies, and of external-push streams, per namespace; 0 means no per-namespace limit")
-	f.DurationVar(&common.ForgetAfter, "forget-after", time.Hour, "evict a policy from memory after this long without a request (10m to 24h; must exceed pollingInterval and the HPA sync period); also extends the expiry of its Redis key")
+	f.DurationVar(&common.ForgetAfter, "forget-after", time.Hour, "evict a policy from memory after this long without a request (10m to 720h; must exceed pollingInterval and the HPA sync period); also extends the expiry of its Redis key")
 	f.StringVar(&common.TLS.Cert, "tls-cert", "", "PEM certificate file for "+server+"; reloaded when it changes")
 	f.StringVar(&common.TLS.Key, "tls-key", "", "PEM private key file for --tls-cert")
 	f.StringVar(&f.tlsVersion, "tls-min-version", tlsVersions[0], "minimum TLS version of the servers: "+strings.Join(tlsVersions, " or "))
@@ -159,8 +160,8 @@ func (f *Flags) Read(args []string, getenv func(string) string) error {
 	if o.MaxPerNamespace != 0 {
 		f.CheckCount("max-per-namespace", o.MaxPerNamespace)
 	}
-	if o.ForgetAfter < 10*time.Minute || o.ForgetAfter > 24*time.Hour {
-		f.Problem("--forget-after is %v; it must be from 10m to 24h", o.ForgetAfter)
+	if o.ForgetAfter < 10*time.Minute || o.ForgetAfter > 30*24*time.Hour {
+		f.Problem("--forget-after is %v; it must be from 10m to 720h", o.ForgetAfter)
 	}
 	if (o.TLS.Cert == "") != (o.TLS.Key == "") {
 		f.Problem("--tls-cert is %q and --tls-key is %q; both must be set, or neither", o.TLS.Cert, o.TLS.Key)
@@ -175,9 +176,7 @@ func (f *Flags) Read(args []string, getenv func(string) string) error {
 	if formats := LogFormats(); !slices.Contains(formats, o.LogFormat) {
 		f.Problem("--log-format is %q; it must be %s", o.LogFormat, strings.Join(formats, " or "))
 	}
-	if err := checkRedisURL(o.RedisURL); err != nil {
-		f.Problem("--redis-url: %w", err)
-	}
+	f.checkConnections(o)
 	return nil
 }
 
@@ -210,17 +209,4 @@ func (f *Flags) CheckDistinct(flag, address string) {
 func (f *Flags) Err() error {
 	slices.SortFunc(f.problems, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
 	return errors.Join(f.problems...)
-}
-
-// checkRedisURL lets the store judge a URL. A store connects on first use, so
-// nothing happens on the network.
-func checkRedisURL(url string) error {
-	if url == "" {
-		return nil
-	}
-	store, err := redisstore.Open(url, redisstore.Options{Instance: "check"})
-	if err != nil {
-		return err
-	}
-	return store.Close()
 }

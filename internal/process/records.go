@@ -31,11 +31,11 @@ func (u unanswered) Unwrap() []error { return []error{errUnanswered, u.error} }
 
 // OpenRecords opens the store that a URL names, the memory store if it is empty. It does
 // not connect.
-func OpenRecords(url, instance string) (Records, error) {
+func OpenRecords(url string, o redisstore.Options) (Records, error) {
 	if url == "" {
 		return Records{Store: memstore.New()}, nil
 	}
-	store, err := redisstore.Open(url, redisstore.Options{Instance: instance})
+	store, err := redisstore.Open(url, o)
 	if err != nil {
 		return Records{}, err
 	}

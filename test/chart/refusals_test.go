@@ -43,7 +43,7 @@ func TestSchemaRefuses(t *testing.T) {
 		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=http://keda", "/adapter/delegates/0/url"},
 		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=https://keda,adapter.delegates[0].matches=x", "'matches' not allowed"},
 		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=https://keda,adapter.delegates[0].ca=file", "/adapter/delegates/0/ca"},
-		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=https://keda,adapter.delegates[0].timeout=5s", "/adapter/delegates/0/timeout"},
+		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=https://keda,adapter.delegates[0].timeout=31s", "/adapter/delegates/0/timeout"},
 		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=https://keda,adapter.delegates[0].maxConcurrent=2000", "/adapter/delegates/0/maxConcurrent"},
 		{"adapter.delegates[0].name=keda,adapter.delegates[0].url=https://keda,adapter.delegates[0].groupVersion=-/v1", "/adapter/delegates/0/groupVersion"},
 		{"certificates.caBundle=file", "/certificates/caBundle"},
@@ -84,6 +84,8 @@ func TestChecks(t *testing.T) {
 		{"redis.url=redis://r,additionalLabels.helm\\.sh/chart=x", "additionalLabels has helm.sh/chart, which is reserved"},
 		{"redis.url=redis://r,additionalLabels.team=a,scaler.podLabels.team=b", "scaler.podLabels and additionalLabels both have team"},
 		{"redis.url=redis://r,adapter.enabled=true,adapter.apiService.takeOver=true,adapter.httpPort=6443", "are both 6443"},
+		{"redis.url=redis://r,redis.tls.existingSecret=s", "does not use TLS"},
+		{"redis.url=rediss://r,redis.tls.existingSecret=s,redis.tls.certKey=tls.crt", "client certificate is incomplete"},
 		{"redis.url=redis://r,httpTLS=true", "httpTLS is set without scaler.tls.existingSecret"},
 		{"redis.url=redis://r,httpTLS=true,scaler.tls.existingSecret=s,prometheus.serviceMonitor.enabled=true", "prometheus.serviceMonitor.tlsConfig is empty"},
 		{"redis.url=redis://r,networkPolicy.enabled=true,prometheus.serviceMonitor.enabled=true", "networkPolicy.httpFrom is empty"},
@@ -117,12 +119,13 @@ func TestAccepts(t *testing.T) {
 		"scaler.replicaCount=1,adapter.enabled=true,adapter.replicaCount=1,adapter.apiService.takeOver=true",
 		"redis.url=rediss-sentinel://s1:26379\\,s2:26379/0?master=m",
 		"redis.url=redis-cluster://r:6379",
+		"redis.url=redis://r,redis.tls=null,sources=null,watchNamespaces=null", // as after helm upgrade --reuse-values
 		"redis.url=redis://r,adapter.enabled=true,adapter.apiService.create=false,certificates.existingSecret=s",
 		"redis.url=redis://r,scaler.podDisruptionBudget.maxUnavailable=25%",
 		"redis.url=redis://r,global.anything=true,enabled=true", // of a chart above
 		delegate("insecureSkipVerify=true", "tokenFile=/t"),
 		delegate("certFile=/c", "keyFile=/k"),
-		delegate("timeout=10ms"), delegate("timeout=2s"), delegate("timeout=1.5s"), delegate("maxConcurrent=1000"),
+		delegate("timeout=10ms"), delegate("timeout=30s"), delegate("timeout=1.5s"), delegate("maxConcurrent=1000"),
 		"redis.url=redis://r,adapter.enabled=true,adapter.apiService.create=false,certificates.certManager.enabled=true",
 		"redis.url=redis://r,adapter.enabled=true,adapter.apiService.takeOver=true,scaler.serviceAccount.name=a,adapter.serviceAccount.name=a,adapter.serviceAccount.create=false",
 		"redis.url=redis://r,scaler.enabled=false,adapter.enabled=true,adapter.apiService.takeOver=true,httpTLS=true", // it has a certificate anyway

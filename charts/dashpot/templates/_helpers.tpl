@@ -69,6 +69,33 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- with .Values.instance }}
 - {{ printf "--instance=%s" . | quote }}
 {{- end }}
+{{- range .Values.watchNamespaces }}
+- --watch-namespace={{ . }}
+{{- end }}
+{{- with .Values.redis.timeout }}
+- --redis-timeout={{ . }}
+{{- end }}
+{{- with .Values.redis.connectTimeout }}
+- --redis-connect-timeout={{ . }}
+{{- end }}
+{{- $tls := .Values.redis.tls | default dict }}
+{{- range $flag, $key := dict "ca" $tls.caKey "cert" $tls.certKey "key" $tls.keyKey }}
+{{- if and $tls.existingSecret $key }}
+- --redis-tls-{{ $flag }}=/etc/dashpot/redis-tls/{{ $key }}
+{{- end }}
+{{- end }}
+{{- with $tls.serverName }}
+- {{ printf "--redis-tls-server-name=%s" . | quote }}
+{{- end }}
+{{- with (.Values.sources).timeout }}
+- --source-timeout={{ . }}
+{{- end }}
+{{- with (.Values.sources).maxResponseBytes }}
+- --source-max-response-bytes={{ int64 . }}
+{{- end }}
+{{- with (.Values.sources).maxConnections }}
+- --source-max-connections={{ int . }}
+{{- end }}
 {{- end -}}
 
 {{/* podSecurityContext without the fields that are set to null. */}}

@@ -61,6 +61,15 @@
 {{- end }}
 {{- end }}
 
+{{- with .Values.redis.tls }}
+{{- if and (or .certKey .keyKey) (not (and .certKey .keyKey .existingSecret)) }}
+{{- fail "the Redis client certificate is incomplete: set redis.tls.existingSecret, redis.tls.certKey and redis.tls.keyKey" }}
+{{- end }}
+{{- if and (or .existingSecret .serverName) (not $.Values.redis.existingSecret) (not (hasPrefix "rediss" $.Values.redis.url)) }}
+{{- fail "redis.tls is set, but the Redis URL does not use TLS: start redis.url with rediss" }}
+{{- end }}
+{{- end }}
+
 {{- if and .Values.httpTLS .Values.scaler.enabled (not .Values.scaler.tls.existingSecret) }}
 {{- fail "httpTLS is set without scaler.tls.existingSecret: set it to the Secret that holds the scaler's certificate" }}
 {{- end }}

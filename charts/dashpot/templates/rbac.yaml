@@ -1,38 +1,36 @@
 {{- if and .Values.rbac.create (not (has "*" .Values.rbac.secretNamespaces)) }}
-{{- range .Values.rbac.secretNamespaces }}
+{{- range $program, $resources := dict "scaler" "[secrets, configmaps]" "adapter" "[secrets]" }}
+{{- if (get $.Values $program).enabled }}
+{{- $name := printf "%s-%s-secret-reader" (include "dashpot.clusterwide" $) $program }}
+{{- range $.Values.rbac.secretNamespaces }}
 ---
 # Credentials that triggers refer to.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ include "dashpot.clusterwide" $ }}-secret-reader
+  name: {{ $name }}
   namespace: {{ . | quote }}
   labels: {{- include "dashpot.labels" (list $ "rbac") | nindent 4 }}
 rules:
 - apiGroups: [""]
-  resources: [secrets]
+  resources: {{ $resources }}
   verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ include "dashpot.clusterwide" $ }}-secret-reader
+  name: {{ $name }}
   namespace: {{ . | quote }}
   labels: {{- include "dashpot.labels" (list $ "rbac") | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ include "dashpot.clusterwide" $ }}-secret-reader
+  name: {{ $name }}
 subjects:
-{{- if $.Values.scaler.enabled }}
 - kind: ServiceAccount
-  name: {{ include "dashpot.scalerServiceAccount" $ | quote }}
+  name: {{ include (printf "dashpot.%sServiceAccount" $program) $ | quote }}
   namespace: {{ $.Release.Namespace | quote }}
 {{- end }}
-{{- if $.Values.adapter.enabled }}
-- kind: ServiceAccount
-  name: {{ include "dashpot.adapterServiceAccount" $ | quote }}
-  namespace: {{ $.Release.Namespace | quote }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -110,6 +110,9 @@ spec:
         resources: {{- toYaml . | nindent 10 }}
         {{- end }}
         volumeMounts:
+        {{- if (.Values.redis.tls).existingSecret }}
+        - {name: dashpot-redis-tls, mountPath: /etc/dashpot/redis-tls, readOnly: true}
+        {{- end }}
         - {name: tls, mountPath: /etc/dashpot/tls, readOnly: true}
         {{- if .Values.adapter.delegates }}
         - {name: delegates, mountPath: /etc/dashpot/delegates, readOnly: true}
@@ -118,6 +121,10 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       volumes:
+      {{- with (.Values.redis.tls).existingSecret }}
+      - name: dashpot-redis-tls
+        secret: {secretName: {{ . | quote }}}
+      {{- end }}
       - name: tls
         secret: {secretName: {{ include "dashpot.adapterSecret" . | quote }}}
       {{- if .Values.adapter.delegates }}

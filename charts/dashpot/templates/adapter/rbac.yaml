@@ -32,6 +32,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
+# For metrics-api triggers with aggregateFromKubeServiceEndpoints.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list]
 # The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]

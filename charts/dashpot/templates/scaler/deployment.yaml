@@ -51,6 +51,7 @@ spec:
         - --grpc-address=:9090
         - --http-address=:8080
         - --observe=on
+        - --keda-namespace={{ .Values.scaler.kedaNamespace | default .Values.networkPolicy.kedaNamespace }}
         {{- with .Values.scaler.tls.existingSecret }}
         - --tls-cert=/etc/dashpot/tls/tls.crt
         - --tls-key=/etc/dashpot/tls/tls.key
@@ -93,8 +94,11 @@ spec:
         {{- with .Values.scaler.resources }}
         resources: {{- toYaml . | nindent 10 }}
         {{- end }}
-        {{- if or .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumeMounts }}
+        {{- if or (.Values.redis.tls).existingSecret .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumeMounts }}
         volumeMounts:
+        {{- if (.Values.redis.tls).existingSecret }}
+        - {name: dashpot-redis-tls, mountPath: /etc/dashpot/redis-tls, readOnly: true}
+        {{- end }}
         {{- if .Values.scaler.tls.existingSecret }}
         - {name: tls, mountPath: /etc/dashpot/tls, readOnly: true}
         {{- end }}
@@ -105,8 +109,12 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- end }}
-      {{- if or .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumes }}
+      {{- if or (.Values.redis.tls).existingSecret .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumes }}
       volumes:
+      {{- with (.Values.redis.tls).existingSecret }}
+      - name: dashpot-redis-tls
+        secret: {secretName: {{ . | quote }}}
+      {{- end }}
       {{- with .Values.scaler.tls.existingSecret }}
       - name: tls
         secret: {secretName: {{ . | quote }}}

@@ -26,6 +26,18 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, statefulsets, replicasets]
   verbs: [list, watch]
+# To resolve a trigger's authenticationRef. Its env entries refer to the workload's containers.
+- apiGroups: [keda.sh]
+  resources: [triggerauthentications, clustertriggerauthentications, scaledjobs]
+  verbs: [get]
+- apiGroups: [apps]
+  resources: [deployments, statefulsets, replicasets]
+  verbs: [get]
+{{- if has "*" .Values.rbac.secretNamespaces }}
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [get]
+{{- end }}
 # For triggers that refer to a StabilizedMetric with the metric key.
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
@@ -33,6 +45,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
+# For metrics-api triggers with aggregateFromKubeServiceEndpoints.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list]
 # The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]

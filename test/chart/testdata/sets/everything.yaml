@@ -9,6 +9,11 @@ httpTLS: true
 redis:
   existingSecret: dashpot-redis
   existingSecretKey: redis-url
+  timeout: 200ms
+  connectTimeout: 5s
+  tls: {existingSecret: redis-tls, certKey: tls.crt, keyKey: tls.key, serverName: redis.example}
+watchNamespaces: [shop, mail]
+sources: {timeout: 10s, maxResponseBytes: 134217728, maxConnections: 8}
 scaler:
   replicaCount: 3
   image: {repository: registry.example/scaler, tag: "1.2.3", pullPolicy: Always}
