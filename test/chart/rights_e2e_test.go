@@ -52,6 +52,9 @@ func TestRights(t *testing.T) {
 	applyTargets(t, usage, native.Namespace, nativeTarget)
 	t.Run("scaler", func(t *testing.T) { testScaler(t, keda, scaler) })
 	t.Run("adapter", func(t *testing.T) { testAdapter(t, native, adapter) })
+	for _, w := range []*scenario.Workload{keda, native} { // the scaler has a Role in each namespace
+		t.Run("TriggerAuthentication", func(t *testing.T) { testTriggerAuthentication(t, w, scaler.Target()) })
+	}
 
 	log, err := env.cluster.Logs(scaler.LogName(0))
 	if err != nil {
@@ -227,6 +230,14 @@ spec:
   - type: redis
     metadata: {address: redis.shop, listName: jobs, listLength: none}
 ---
+apiVersion: dashpot.dev/v1alpha1
+kind: StabilizedMetric
+metadata: {name: endpoints}
+spec:
+  triggers:
+  - type: metrics-api
+    metadata: {` + endpointsMetadata + `}
+---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: worker}
@@ -234,6 +245,7 @@ spec:
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: worker}
   maxReplicas: 20
   metrics:
+  - {type: External, external: {metric: {name: endpoints}, target: {type: AverageValue, averageValue: "5"}}}
   - {type: External, external: {metric: {name: jobs}, target: {type: AverageValue, averageValue: "5"}}}
   - {type: External, external: {metric: {name: memory}, target: {type: AverageValue, averageValue: 100Mi}}}
   - {type: External, external: {metric: {name: wrong}, target: {type: AverageValue, averageValue: "5"}}}

@@ -58,6 +58,13 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, statefulsets, replicasets]
   verbs: [list, watch]
+# To resolve a trigger's authenticationRef. Its env entries refer to the workload's containers.
+- apiGroups: [keda.sh]
+  resources: [triggerauthentications, clustertriggerauthentications, scaledjobs]
+  verbs: [get]
+- apiGroups: [apps]
+  resources: [deployments, statefulsets, replicasets]
+  verbs: [get]
 # For triggers that refer to a StabilizedMetric with the metric key.
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
@@ -65,6 +72,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
+# For metrics-api triggers with aggregateFromKubeServiceEndpoints.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list]
 # The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
@@ -152,9 +163,7 @@ spec:
     spec:
       serviceAccountName: "dashpot-scaler"
       securityContext:
-        runAsGroup: 65532
         runAsNonRoot: true
-        runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -165,6 +174,7 @@ spec:
         - --grpc-address=:9090
         - --http-address=:8080
         - --observe=on
+        - --keda-namespace=keda
         - --max-policies=30000
         - --max-streams=10000
         - --log-level=info
@@ -235,11 +245,9 @@ spec:
 #       horizontalPodAutoscalerConfig:
 #         behavior: # no HPA stabilization: Dashpot applies the trigger's behavior
 #           scaleUp:
-#             tolerance: "0"
 #             stabilizationWindowSeconds: 0
 #             policies: [{type: Pods, value: 100000, periodSeconds: 1}]
 #           scaleDown:
-#             tolerance: "0"
 #             stabilizationWindowSeconds: 0
 #             policies: [{type: Pods, value: 100000, periodSeconds: 1}]
 #     triggers:
@@ -256,3 +264,11 @@ spec:
 #             stabilizationWindowSeconds: 120
 #             policies:
 #             - {type: Percent, value: 25, periodSeconds: 60}
+#
+# The HPA ignores changes of up to 10% of the current replicas. To remove that limit, add
+# tolerance: "0" to its scaleUp and scaleDown, if your KEDA version lists the field:
+#
+#   kubectl explain scaledobject.spec.advanced.horizontalPodAutoscalerConfig.behavior.scaleUp
+#
+# Dashpot cannot read Secrets. To take source credentials from a TriggerAuthentication or a
+# StabilizedMetric's secretRef, add the Secret's namespace to rbac.secretNamespaces.

@@ -184,6 +184,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
+# For metrics-api triggers with aggregateFromKubeServiceEndpoints.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list]
 # The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
@@ -281,6 +285,13 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, statefulsets, replicasets]
   verbs: [list, watch]
+# To resolve a trigger's authenticationRef. Its env entries refer to the workload's containers.
+- apiGroups: [keda.sh]
+  resources: [triggerauthentications, clustertriggerauthentications, scaledjobs]
+  verbs: [get]
+- apiGroups: [apps]
+  resources: [deployments, statefulsets, replicasets]
+  verbs: [get]
 # For triggers that refer to a StabilizedMetric with the metric key.
 - apiGroups: [dashpot.dev]
   resources: [stabilizedmetrics]
@@ -288,6 +299,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
+# For metrics-api triggers with aggregateFromKubeServiceEndpoints.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [list]
 # The UID of kube-system is the default for --instance.
 - apiGroups: [""]
   resources: [namespaces]
@@ -426,7 +441,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: dashpot:dashpot-damper-secret-reader
+  name: dashpot:dashpot-damper-adapter-secret-reader
   namespace: "shop"
   labels:
     app.kubernetes.io/name: "damper"
@@ -446,7 +461,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: dashpot:dashpot-damper-secret-reader
+  name: dashpot:dashpot-damper-adapter-secret-reader
   namespace: "mail"
   labels:
     app.kubernetes.io/name: "damper"
@@ -459,6 +474,46 @@ metadata:
 rules:
 - apiGroups: [""]
   resources: [secrets]
+  verbs: [get]
+---
+# Source: dashpot/templates/rbac.yaml
+# Credentials that triggers refer to.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: dashpot:dashpot-damper-scaler-secret-reader
+  namespace: "shop"
+  labels:
+    app.kubernetes.io/name: "damper"
+    app.kubernetes.io/instance: "dashpot"
+    app.kubernetes.io/component: rbac
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: dashpot-0.1.0
+    team: platform
+rules:
+- apiGroups: [""]
+  resources: [secrets, configmaps]
+  verbs: [get]
+---
+# Source: dashpot/templates/rbac.yaml
+# Credentials that triggers refer to.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: dashpot:dashpot-damper-scaler-secret-reader
+  namespace: "mail"
+  labels:
+    app.kubernetes.io/name: "damper"
+    app.kubernetes.io/instance: "dashpot"
+    app.kubernetes.io/component: rbac
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: dashpot-0.1.0
+    team: platform
+rules:
+- apiGroups: [""]
+  resources: [secrets, configmaps]
   verbs: [get]
 ---
 # Source: dashpot/templates/adapter/rbac.yaml
@@ -512,7 +567,7 @@ subjects:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: dashpot:dashpot-damper-secret-reader
+  name: dashpot:dashpot-damper-adapter-secret-reader
   namespace: "shop"
   labels:
     app.kubernetes.io/name: "damper"
@@ -525,11 +580,8 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: dashpot:dashpot-damper-secret-reader
+  name: dashpot:dashpot-damper-adapter-secret-reader
 subjects:
-- kind: ServiceAccount
-  name: "scaling"
-  namespace: "dashpot"
 - kind: ServiceAccount
   name: "adapting"
   namespace: "dashpot"
@@ -538,7 +590,7 @@ subjects:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: dashpot:dashpot-damper-secret-reader
+  name: dashpot:dashpot-damper-adapter-secret-reader
   namespace: "mail"
   labels:
     app.kubernetes.io/name: "damper"
@@ -551,13 +603,56 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: dashpot:dashpot-damper-secret-reader
+  name: dashpot:dashpot-damper-adapter-secret-reader
+subjects:
+- kind: ServiceAccount
+  name: "adapting"
+  namespace: "dashpot"
+---
+# Source: dashpot/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: dashpot:dashpot-damper-scaler-secret-reader
+  namespace: "shop"
+  labels:
+    app.kubernetes.io/name: "damper"
+    app.kubernetes.io/instance: "dashpot"
+    app.kubernetes.io/component: rbac
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: dashpot-0.1.0
+    team: platform
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: dashpot:dashpot-damper-scaler-secret-reader
 subjects:
 - kind: ServiceAccount
   name: "scaling"
   namespace: "dashpot"
+---
+# Source: dashpot/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: dashpot:dashpot-damper-scaler-secret-reader
+  namespace: "mail"
+  labels:
+    app.kubernetes.io/name: "damper"
+    app.kubernetes.io/instance: "dashpot"
+    app.kubernetes.io/component: rbac
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: dashpot-0.1.0
+    team: platform
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: dashpot:dashpot-damper-scaler-secret-reader
+subjects:
 - kind: ServiceAccount
-  name: "adapting"
+  name: "scaling"
   namespace: "dashpot"
 ---
 # Source: dashpot/templates/adapter/service.yaml
@@ -625,9 +720,9 @@ metadata:
     team: platform
 spec:
   replicas: 3
-  # Keep full capacity during a rollout: scaling stops while no pod is available.
   strategy:
-    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+    # A new pod may need the host ports of an old one.
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 1}
   selector:
     matchLabels:
       app.kubernetes.io/name: "damper"
@@ -645,10 +740,11 @@ spec:
         example.com/note: adapter
     spec:
       serviceAccountName: "adapting"
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
       imagePullSecrets:
         - name: registry
       securityContext:
-        runAsGroup: 65532
         runAsNonRoot: true
         runAsUser: 1000
         seccompProfile:
@@ -658,8 +754,10 @@ spec:
         image: "registry.example/adapter:1.2.3"
         imagePullPolicy: Always
         args:
-        - --https-address=:6443
-        - --http-address=:8080
+        - --https-address=:16443
+        - --http-address=:18080
+        # On the host network, every process on the node would count as a local client.
+        - --decisions=off
         - --tls-cert=/etc/dashpot/tls/tls.crt
         - --tls-key=/etc/dashpot/tls/tls.key
         - --tls-min-version=1.2
@@ -670,6 +768,17 @@ spec:
         - --log-level=warn
         - --log-format=json
         - "--instance=blue"
+        - --watch-namespace=shop
+        - --watch-namespace=mail
+        - --redis-timeout=200ms
+        - --redis-connect-timeout=5s
+        - --redis-tls-ca=/etc/dashpot/redis-tls/ca.crt
+        - --redis-tls-cert=/etc/dashpot/redis-tls/tls.crt
+        - --redis-tls-key=/etc/dashpot/redis-tls/tls.key
+        - "--redis-tls-server-name=redis.example"
+        - --source-timeout=10s
+        - --source-max-response-bytes=134217728
+        - --source-max-connections=8
         - --kubeconfig=/etc/adapter/kubeconfig
         env:
         # Namespace of the leader election Lease.
@@ -683,8 +792,8 @@ spec:
         - name: GODEBUG
           value: http2client=1
         ports:
-        - {name: https, containerPort: 6443}
-        - {name: http, containerPort: 8080}
+        - {name: https, containerPort: 16443}
+        - {name: http, containerPort: 18080}
         livenessProbe:
           httpGet: {path: /healthz, port: http, scheme: HTTPS}
           periodSeconds: 10
@@ -709,11 +818,14 @@ spec:
             cpu: "1"
             memory: 512Mi
         volumeMounts:
+        - {name: dashpot-redis-tls, mountPath: /etc/dashpot/redis-tls, readOnly: true}
         - {name: tls, mountPath: /etc/dashpot/tls, readOnly: true}
         - mountPath: /etc/adapter
           name: files
           readOnly: true
       volumes:
+      - name: dashpot-redis-tls
+        secret: {secretName: "redis-tls"}
       - name: tls
         secret: {secretName: "dashpot-damper-adapter-cert"}
       - name: files
@@ -795,7 +907,6 @@ spec:
       imagePullSecrets:
         - name: registry
       securityContext:
-        runAsGroup: 65532
         runAsNonRoot: true
         runAsUser: 1000
         seccompProfile:
@@ -808,6 +919,7 @@ spec:
         - --grpc-address=:9090
         - --http-address=:8080
         - --observe=on
+        - --keda-namespace=autoscaling
         - --tls-cert=/etc/dashpot/tls/tls.crt
         - --tls-key=/etc/dashpot/tls/tls.key
         - --tls-client-ca=/etc/dashpot/tls/ca.crt
@@ -818,6 +930,17 @@ spec:
         - --log-level=warn
         - --log-format=json
         - "--instance=blue"
+        - --watch-namespace=shop
+        - --watch-namespace=mail
+        - --redis-timeout=200ms
+        - --redis-connect-timeout=5s
+        - --redis-tls-ca=/etc/dashpot/redis-tls/ca.crt
+        - --redis-tls-cert=/etc/dashpot/redis-tls/tls.crt
+        - --redis-tls-key=/etc/dashpot/redis-tls/tls.key
+        - "--redis-tls-server-name=redis.example"
+        - --source-timeout=10s
+        - --source-max-response-bytes=134217728
+        - --source-max-connections=8
         - --delegates-file=/etc/dashpot/delegates/delegates.yaml
         - --max-per-namespace=500
         - --deny-address=10.0.0.0/8
@@ -856,12 +979,15 @@ spec:
             cpu: "1"
             memory: 512Mi
         volumeMounts:
+        - {name: dashpot-redis-tls, mountPath: /etc/dashpot/redis-tls, readOnly: true}
         - {name: tls, mountPath: /etc/dashpot/tls, readOnly: true}
         - {name: delegates, mountPath: /etc/dashpot/delegates, readOnly: true}
         - mountPath: /etc/scaler
           name: files
           readOnly: true
       volumes:
+      - name: dashpot-redis-tls
+        secret: {secretName: "redis-tls"}
       - name: tls
         secret: {secretName: "scaler-tls"}
       - name: delegates
@@ -915,8 +1041,6 @@ spec:
     name: dashpot-damper-adapter
     namespace: "dashpot"
     port: 443
-  # Said, because a server that had this place before may have had it otherwise.
-  insecureSkipTLSVerify: false
 ---
 # Source: dashpot/templates/adapter/certificate.yaml
 apiVersion: cert-manager.io/v1
@@ -995,12 +1119,19 @@ spec:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has its replica count held because of a failure.'
         description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
     - alert: DashpotStoreAway
-      expr: count by (job) (max by (job, namespace, kind, name, record) (dashpot_policy_degraded) == 1)
+      expr: max by (job) (dashpot_degraded_policies{dependency="store"}) > 0
       for: 5m
       labels: {severity: warning}
       annotations:
         summary: '{{ $labels.job }} cannot use its Redis state store ({{ $value }} policies affected).'
         description: Triggers with a behavior do not scale down. Check Redis and the Dashpot logs.
+    - alert: DashpotAPIServerUnavailable
+      expr: max by (job) (dashpot_degraded_policies{dependency="api_server"}) > 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.job }} cannot reach the Kubernetes API server ({{ $value }} policies affected).'
+        description: Triggers with a behavior do not scale down. Check the API server and any NetworkPolicy that limits Dashpot's egress.
     - alert: DashpotSlow
       expr: histogram_quantile(0.99, sum by (job, le) (rate(dashpot_rpc_duration_seconds_bucket{method=~".*/(IsActive|GetMetrics|GetMetricSpec)"}[5m]))) > 1
       for: 10m
@@ -1093,11 +1224,9 @@ spec:
 #       horizontalPodAutoscalerConfig:
 #         behavior: # no HPA stabilization: Dashpot applies the trigger's behavior
 #           scaleUp:
-#             tolerance: "0"
 #             stabilizationWindowSeconds: 0
 #             policies: [{type: Pods, value: 100000, periodSeconds: 1}]
 #           scaleDown:
-#             tolerance: "0"
 #             stabilizationWindowSeconds: 0
 #             policies: [{type: Pods, value: 100000, periodSeconds: 1}]
 #     triggers:
@@ -1116,8 +1245,17 @@ spec:
 #             policies:
 #             - {type: Percent, value: 25, periodSeconds: 60}
 #
+# The HPA ignores changes of up to 10% of the current replicas. To remove that limit, add
+# tolerance: "0" to its scaleUp and scaleDown, if your KEDA version lists the field:
+#
+#   kubectl explain scaledobject.spec.advanced.horizontalPodAutoscalerConfig.behavior.scaleUp
+#
 # The adapter serves v1beta1.external.dashpot.dev. Check that AVAILABLE is True:
 #
 #   kubectl get apiservice v1beta1.external.dashpot.dev
 #
-# Example StabilizedMetric and HPA: https://github.com/dashpot-project/dashpot/tree/main/examples/native-redis
+# Example StabilizedMetric and HPA: https://github.com/dashpot-project/dashpot/tree/main/examples/native-prometheus
+#
+# WARNING: with adapter.hostNetwork, the adapter's ports are open on the node and NetworkPolicies
+# may not match its pods. The chart sets --decisions=off, because every process on the node would
+# count as a local client.
