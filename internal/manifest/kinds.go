@@ -4,8 +4,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
+
+	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
 // The kinds that configure autoscaling.
@@ -62,15 +65,31 @@ type ScaledObjectSpec struct {
 // ScaledObject decodes the object's spec, with KEDA's defaults. For a ScaledJob, only the
 // triggers are meaningful.
 func (o *Object) ScaledObject() (*ScaledObjectSpec, error) {
+	spec := DefaultScaledObject(o.Name)
+	return spec, o.Decode(spec, "spec")
+}
+
+// DefaultScaledObject returns KEDA's defaults for a ScaledObject with this name.
+func DefaultScaledObject(name string) *ScaledObjectSpec {
 	spec := &ScaledObjectSpec{PollingInterval: 30, CooldownPeriod: 300, MaxReplicaCount: 100}
 	spec.ScaleTargetRef.APIVersion, spec.ScaleTargetRef.Kind = "apps/v1", "Deployment"
-	spec.Advanced.HPA.Name = "keda-hpa-" + o.Name
-	return spec, o.Decode(spec, "spec")
+	spec.Advanced.HPA.Name = "keda-hpa-" + name
+	return spec
 }
 
 // ScalesToZero reports whether KEDA deactivates the workload after its cooldown.
 func (s *ScaledObjectSpec) ScalesToZero() bool {
 	return s.MinReplicaCount == 0 || s.IdleReplicaCount != nil
+}
+
+// Bounds returns minReplicas and maxReplicas of the HPA that KEDA creates.
+func (s *ScaledObjectSpec) Bounds() algorithm.Bounds {
+	return algorithm.Bounds{Min: max(1, s.MinReplicaCount), Max: s.MaxReplicaCount}
+}
+
+// Cooldown returns cooldownPeriod as a duration.
+func (s *ScaledObjectSpec) Cooldown() time.Duration {
+	return time.Duration(s.CooldownPeriod) * time.Second
 }
 
 // Trigger is a trigger of a ScaledObject or ScaledJob.

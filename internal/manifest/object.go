@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"errors"
 	"path"
 	"slices"
 	"strconv"
@@ -44,8 +45,11 @@ func (o *Object) Text(path ...string) string {
 }
 
 // Line returns the file's line for a path, or for its closest parent that exists.
-func (o *Object) Line(path ...string) int {
-	n, line := o.node, o.node.Line
+func (o *Object) Line(path ...string) int { return o.document.offset + Line(o.node, path...) }
+
+// Line is Object.Line for a node that Value returned.
+func Line(n *yaml.Node, path ...string) int {
+	line := n.Line
 	for _, name := range path {
 		i := childIndex(n, name)
 		if i < 0 {
@@ -57,7 +61,7 @@ func (o *Object) Line(path ...string) int {
 		}
 		n = n.Content[i]
 	}
-	return o.document.offset + line
+	return line
 }
 
 // Set writes a value, and creates missing parent mappings. An index past the end of a list,
@@ -158,4 +162,23 @@ func FieldName(path []string) string {
 		}
 	}
 	return strings.TrimPrefix(name.String(), ".")
+}
+
+// Copy returns an object whose edits do not affect the file.
+func (o *Object) Copy() *Object {
+	c := *o
+	c.node = shallowCopy(o.node)
+	return &c
+}
+
+// Value parses YAML or JSON text into a node for Set.
+func Value(text string) (*yaml.Node, error) {
+	d := document{file: "value", text: text}
+	if err := d.parse(); err != nil {
+		return nil, err
+	}
+	if d.original == nil {
+		return nil, errors.New("the value is empty")
+	}
+	return d.original, nil
 }

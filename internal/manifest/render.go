@@ -125,6 +125,9 @@ func (s splicer) block(written, original, edited *yaml.Node, from, to int) ([]st
 		rewrite = s.items
 	}
 	texts, added := rewrite(entries, original, edited)
+	if texts[0] == nil && strings.Contains(s.prefix(entries[0]), "-") { // the item's dash would be lost
+		return nil, false
+	}
 	var out []string
 	for i, e := range entries {
 		out = append(append(out, s.lines[from:e.start]...), texts[i]...)
@@ -142,7 +145,9 @@ func (s splicer) fields(entries []entry, original, edited *yaml.Node) (texts [][
 	}
 	for field := range slices.Chunk(edited.Content, 2) {
 		key := field[0]
-		i := slices.IndexFunc(entries, func(e entry) bool { return e.name == key.Value || e.start == key.Line-1 })
+		i := slices.IndexFunc(entries, func(e entry) bool {
+			return e.name == key.Value || e.start == key.Line-1 && childIndex(edited, e.name) < 0
+		})
 		switch j := childIndex(original, key.Value); {
 		case i >= 0 && j >= 0:
 			texts[i] = s.entry(entries[i], original.Content[j], yaml.MappingNode, field...)
