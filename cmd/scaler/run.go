@@ -33,6 +33,7 @@ func run(ctx context.Context, o options, log *slog.Logger) error {
 	sources.Delegates = delegates
 	if view.clients != nil {
 		sources.Pods, sources.Endpoints = view.pods, view.clients.ServiceEndpoints
+		sources.ScaledObjects = cluster.ScaledObjects{Clients: *view.clients, Observer: view.observer}
 	}
 	triggers := source.New(sources)
 	defer triggers.Close()

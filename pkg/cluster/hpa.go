@@ -26,8 +26,9 @@ type hpa struct {
 	target  target
 	problem error
 	// maker is what controls it, as ScaledObject worker; empty if nothing does.
-	maker   string
-	metrics []hpaMetric
+	maker     string
+	metrics   []hpaMetric
+	companion *companionHPA
 	// others: it has more than one metric, of whatever kind.
 	others    bool
 	tolerance algorithm.Tolerance
@@ -65,6 +66,7 @@ func newHPA(h *autoscalingv2.HorizontalPodAutoscaler) *hpa {
 			kept.metrics = append(kept.metrics, m)
 		}
 	}
+	kept.companion = newCompanionHPA(h, kept.metrics)
 	return &kept
 }
 

@@ -85,6 +85,9 @@ func observation(so *scaledObject, h *hpa, counts replicas, metric string) scali
 	}
 	obs.ValueType = !so.formula && (obs.ValueType || so.servesValue(asking))
 	obs.OtherWakes = so.otherWakes(asking)
+	if isCompanion(metric) {
+		observeSiblings(&obs, so, h)
+	}
 	return obs
 }
 

@@ -47,8 +47,9 @@ type scaledObject struct {
 	ownVersion bool
 	// triggers are in the order of the spec: KEDA puts their index into the names
 	// of the HPA's metrics.
-	triggers []trigger
-	stored   []triggerauth.Trigger
+	triggers  []trigger
+	companion *companionObject
+	stored    []triggerauth.Trigger
 	// paused says in words which annotation has stopped KEDA; empty if none has.
 	paused string
 	// staysUp: paused-scale-in keeps what runs.
@@ -79,6 +80,8 @@ type trigger struct {
 	// ofPods: it is of what pods use, which wakes nothing. shared: it follows a
 	// StabilizedMetric, and what that is of is not known here.
 	ofPods, shared bool
+	// mayAccompany is true for a companion trigger, and if the source is not known here.
+	mayAccompany bool
 }
 
 // manifest is the part of a ScaledObject's JSON that is read.
@@ -170,6 +173,7 @@ func newScaledObject(u *unstructured.Unstructured) *scaledObject {
 	}
 	so.fallback = spec.Fallback.observed(valueOr(spec.PollingInterval, hpaSyncSeconds))
 	_, so.ownVersion = u.GetLabels()[versionLabel]
+	so.companion = newCompanionObject(u, so.triggers)
 	so.paused = pausedBy(u.GetAnnotations())
 	so.staysUp = isSet(u.GetAnnotations(), pausedScaleInAnnotation)
 	return so
@@ -185,6 +189,7 @@ func newTrigger(kind, metricType string, metadata triggerManifest) trigger {
 	// What the environment of the scale target says is not known here. To take it for what
 	// pods use keeps the workload awake.
 	unknown := t.external && source == "" && metadata.SourceFromEnv != ""
+	t.mayAccompany = source == decision.CompanionSource || unknown
 	t.ofPods = !t.shared && (isOfPods(source) || unknown)
 	return t
 }
@@ -257,7 +262,7 @@ func (so *scaledObject) servesValue(index int) bool {
 func (so *scaledObject) otherWakes(asking int) bool {
 	countsShared := asking >= 0 && asking < len(so.triggers) && so.triggers[asking].ofPods
 	return slices.ContainsFunc(so.triggers, func(t trigger) bool {
-		return !t.ofPods && (!t.shared || countsShared)
+		return !t.ofPods && !t.mayAccompany && (!t.shared || countsShared)
 	})
 }
 

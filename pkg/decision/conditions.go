@@ -64,7 +64,9 @@ func hpaConditions(d Decision) []Condition {
 	if d.Native {
 		fix = "Set in its spec:\n" + portableBehavior
 	}
-	if d.HPA.Others {
+	if d.Companion != 0 {
+		fix = "Replace scaleDown in the ScaledObject, advanced.horizontalPodAutoscalerConfig:\n" + transparentScaleDown
+	} else if d.HPA.Others {
 		fix = "The fix also affects the HPA's other metrics, so move them to Dashpot first. " + fix
 	}
 	var list []Condition
@@ -122,6 +124,12 @@ func scalingActive(d Decision) Condition {
 	}
 	if err != nil {
 		return Condition{"ScalingActive", false, "FailedGetExternalMetric", oneLine(err)}
+	}
+	if d.Companion.NotApplicable() {
+		return Condition{"ScalingActive", false, "NotApplicable", d.Why()}
+	}
+	if d.Companion >= CompanionIdle {
+		return Condition{"ScalingActive", true, "LeftToKEDA", d.Why()}
 	}
 	return Condition{"ScalingActive", true, "ValidMetricFound", fmt.Sprintf("%s needs %s", d.decider(), replicas(d.Recommended))}
 }

@@ -108,8 +108,10 @@ type Decision struct {
 	// Stranded is set if a plain HPA will not scale the workload from zero.
 	Stranded Stranded
 	// Native is true for a plain HPA, without KEDA.
-	Native   bool
-	Warnings []string
+	Native bool
+	// Companion is set for a companion trigger.
+	Companion CompanionState
+	Warnings  []string
 }
 
 // Checked is a count after one step of the algorithm.

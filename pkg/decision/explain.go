@@ -100,9 +100,11 @@ func cooldown(d Decision) *Cooldown {
 
 // Why returns the reason in one sentence. It omits times, so it is stable between requests.
 func (d Decision) Why() string {
-	switch {
+	switch companion := d.whyCompanion(); {
 	case d.Err != nil:
 		return "cannot serve the metric: " + oneLine(d.Err)
+	case companion != "":
+		return companion
 	case d.Held != nil:
 		return fmt.Sprintf("held at %d: %s", d.running(), oneLine(d.Held))
 	case d.Stranded != "":
@@ -197,6 +199,8 @@ func (d Decision) decider() string {
 	switch {
 	case d.Fallback:
 		return "fallback"
+	case d.Decider < 0 && d.Companion != 0:
+		return "the inactive ScaledObject"
 	case d.Decider < 0:
 		return "no trigger"
 	}

@@ -58,6 +58,8 @@ type Observation struct {
 	// ZeroReason says what scaled the workload to zero, if Dashpot did not.
 	ZeroReason string
 	HPA        HPA
+	// Siblings is set for a companion trigger.
+	Siblings Siblings
 }
 
 // HPA is the observed state of the HPA that reads a metric.

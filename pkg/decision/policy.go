@@ -68,6 +68,8 @@ type Policy struct {
 	Fallback *Fallback
 	// Shadow decides and reports, but sends what pass-through would send.
 	Shadow bool
+	// Companion is true if the only trigger reads the other triggers of its ScaledObject.
+	Companion bool
 }
 
 // quotaUnitBytes is the metadata size that counts as one more policy. Memory grows with

@@ -66,6 +66,8 @@ type Record struct {
 	// SettledAt is when the observed count last changed, or scale to zero was last disallowed.
 	// A stalled scale-down is timed from it.
 	SettledAt time.Duration `json:"settledAt,omitempty"`
+	// Progress tracks the HPA's scale-down, for a companion trigger.
+	Progress Progress `json:"progress,omitzero"`
 	// Overruled tracks a count that another client sets against the decisions.
 	Overruled Overruled `json:"overruled,omitzero"`
 	// Skipped is the span that the last write-back covered. It is not shifted with the clock,

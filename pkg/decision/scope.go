@@ -10,6 +10,9 @@ import (
 type Scope struct {
 	// Namespace is the namespace of the policy's object and of the workload.
 	Namespace string
+	// Name is the object's name, and Idle is Observation.Idle. They are set for a companion.
+	Name string
+	Idle bool
 	// Target names the scale target, such as apps/Deployment/worker. If none is observed, it
 	// is empty and the fields below are meaningless.
 	Target string
@@ -69,8 +72,11 @@ func (p *Policy) Matches(readings []Reading, spec int32) bool {
 }
 
 // Queries returns the query of each trigger, scoped to a workload.
-func (p *Policy) Queries(namespace string, obs *Observation) []Query {
-	queries, scope := make([]Query, len(p.Triggers)), p.scope(namespace, obs)
+func (p *Policy) Queries(ref Ref, obs *Observation) []Query {
+	queries, scope := make([]Query, len(p.Triggers)), p.scope(ref.Namespace, obs)
+	if p.Companion {
+		scope.Name, scope.Idle = ref.Name, obs.Idle()
+	}
 	for i, t := range p.Triggers {
 		queries[i] = In(t.Query, scope)
 	}

@@ -81,9 +81,13 @@ func (s *Stepper) Run() {
 		s.Decision.Overruled = last
 	}
 	s.takeOutcomes()
-	s.decide()
+	if s.p.Companion {
+		s.accompany()
+	} else {
+		s.decide()
+	}
 	s.undecided = s.Decision.Err != nil
-	if s.mode == Shadow {
+	if s.mode == Shadow && !s.p.Companion {
 		s.sendAsPassThrough()
 	}
 	s.finish()

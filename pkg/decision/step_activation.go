@@ -72,6 +72,9 @@ func (s *Stepper) stalled() bool {
 	if !s.Decision.Over || s.simulated() || s.obs.Native || s.current <= s.floor() {
 		return false
 	}
+	if s.p.Companion {
+		return s.blocked(s.Record.LastActive+s.p.effectiveCooldown(), s.timeToReach(s.floor()))
+	}
 	wait := algorithm.MaxWindow // the cause is unknown
 	if s.obs.HPA.Others && len(s.obs.HPA.Opaque) == 0 {
 		wait = GapLimit // three syncs of a transparent HPA

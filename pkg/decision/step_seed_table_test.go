@@ -12,7 +12,7 @@ func TestStepBaselineDecision(t *testing.T) {
 	const want = "Mode stabilised, Err <nil>, Replicas 4, Awake true, Active true, Value 4, Held <nil>, Current 4, Status 4, Running 4, Bounds 1-20, " +
 		"OpenLoop false, Formula false, Degraded false, StoreErr <nil>, Stale false, Decider 0, Recommended 4, Stabilized 4 ReadyForNewScale, Limited 4 DesiredWithinRange, Fallback false, " +
 		"EverActive true, LastActive 10000, CanSleep true, CooldownUntil 10120, Over false, KEDACooldown 0, Swallowed false, ZeroReason , " +
-		"Overruled 0x 0@0, Stranded , Native false, Warnings []"
+		"Overruled 0x 0@0, Stranded , Native false, Companion 0, Warnings []"
 	if got := differences(nothing, shown(Step(in).Decision, in)); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -108,6 +108,9 @@ func (r Record) Shifted(by time.Duration) Record {
 	} {
 		*at += by
 	}
+	if r.Progress.Replicas > 0 {
+		r.Progress.At += by
+	}
 	if r.Observed() {
 		r.Sight.At += by
 	}

@@ -29,6 +29,9 @@ func (p Parser) ParseMetric(name string, own map[string]string, triggers, secret
 	if len(triggers) == 0 {
 		m.Conflict("triggers: must have at least one entry")
 	}
+	if slices.ContainsFunc(policy.Triggers, isCompanion) {
+		m.Conflict("triggers: type scaledobject works only as the source of a ScaledObject's trigger; use external-metric")
+	}
 	parseInterval(m, policy)
 	if !policy.Stabilised() && (m.Has(minKey) || m.Has(maxKey)) {
 		m.Warn("minReplicaCount and maxReplicaCount: no effect without behavior")

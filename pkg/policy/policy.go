@@ -81,9 +81,12 @@ func (p Parser) parse(m *metadata.Map) *scaling.Policy {
 	policy.Metric = parseMetricName(m, metric)
 	policy.Record = recordName(m, policy)
 	policy.Target = one
-	if policy.Behavior != nil && !policy.Shadow {
+	switch {
+	case slices.ContainsFunc(policy.Triggers, isCompanion):
+		asCompanion(m, policy)
+	case policy.Behavior != nil && !policy.Shadow:
 		policy.Metric += replicasSuffix
-	} else if len(policy.Triggers) > 0 && policy.Triggers[0].Target > 0 {
+	case len(policy.Triggers) > 0 && policy.Triggers[0].Target > 0:
 		policy.Target = policy.Triggers[0].Target
 	}
 	warnMisplaced(m, policy)
@@ -255,7 +258,7 @@ func parseMetricName(m *metadata.Map, metric string) string {
 var kedaName = strings.NewReplacer("/", "-", ".", "-", ":", "-", "%", "-", "(", "-", ")", "-")
 
 func warnShadow(m *metadata.Map, policy *scaling.Policy) {
-	if policy.Shadow && !policy.Stabilised() {
+	if policy.Shadow && !policy.Stabilised() && !policy.Companion {
 		m.Warn("shadow: does nothing without behavior")
 	}
 }

@@ -31,6 +31,7 @@ type (
 	Result       = decision.Result
 	Scope        = decision.Scope
 	Scoped       = decision.Scoped
+	Sibling      = decision.Sibling
 	Sight        = decision.Sight
 	Skipped      = decision.Skipped
 	Stranded     = decision.Stranded
@@ -40,6 +41,8 @@ type (
 
 // Constants of package decision.
 const (
+	CompanionMetric      = decision.CompanionMetric
+	CompanionSource      = decision.CompanionSource
 	ForeignZero          = decision.ForeignZero
 	GapLimit             = decision.GapLimit
 	KindScaledObject     = decision.KindScaledObject

@@ -77,6 +77,10 @@ func (v *evaluation) decide(ctx context.Context, req *Request, overQuota error) 
 		v.refuse(err)
 		return
 	}
+	if v.policy.Companion {
+		v.decideCompanion(ctx, req)
+		return
+	}
 	// The caller cannot have read triggers that need the workload, so those force a read.
 	provided := req.Outcomes != nil
 	if provided && !slices.ContainsFunc(v.policy.Triggers, Trigger.NeedsWorkload) {
@@ -133,6 +137,7 @@ func (v *evaluation) refuse(err error) {
 // unservable returns why a valid policy does not fit this object.
 func unservable(p *Policy, obs *Observation) error {
 	switch {
+	case p.Companion && obs.CompanionOff() != 0: // the step reports it
 	case obs.ValueType && (obs.Native || p.Mode() == Stabilised || slices.ContainsFunc(p.Triggers, Trigger.NeedsWorkload)):
 		return fmt.Errorf("%w: metricType Value cannot be served with behavior, with a cpu or memory source, or to a plain HPA; use AverageValue", ErrBadPolicy)
 	case obs.Job && p.Stabilised():

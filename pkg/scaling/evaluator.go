@@ -82,6 +82,8 @@ type Request struct {
 	// ActivityOnly says that the caller ignores the value. A ScaledJob, which otherwise
 	// reads on every request, may then use the cached one.
 	ActivityOnly bool
+	// Poked marks an activation request, for which a companion reads an idle workload's metrics.
+	Poked bool
 	// Selected, if not nil, returns an error for an HPA metric selector that does not match.
 	Selected func(selector string) error
 }

@@ -35,12 +35,13 @@ func (st *state) expired(q *subject) bool {
 }
 
 // shouldRead makes all pods together read once per interval. After a failure each pod
-// tries once per interval, because the fault may be local to another pod.
+// tries once per interval, because the fault may be local to another pod. That does not
+// apply to a companion, for which KEDA reads.
 func (st *state) shouldRead(q *subject) bool {
 	if st.failure.Within(q.policy.Interval, st.At) {
 		return !st.cached(q)
 	}
-	return st.expired(q) || st.Record.Failing() && !q.prefersCache()
+	return st.expired(q) || st.Record.Failing() && !q.prefersCache() && !q.policy.Companion
 }
 
 // peerLimit is how long another pod's reading outranks this pod's failures.
@@ -71,7 +72,7 @@ func (v *evaluation) timeout() time.Duration { return max(v.readTimeout, v.polic
 // startRead joins or starts a read, which outlives the request.
 func (v *evaluation) startRead(force bool) *fetch.Flight[*state] {
 	detached := &evaluation{Evaluator: v.Evaluator, subject: v.subject, state: v.state}
-	queries := v.policy.Queries(v.key.Namespace, &v.obs)
+	queries := v.policy.Queries(v.key.Ref, &v.obs)
 	return v.reads.Join(v.flightID(), queries, v.timeout(), func(ctx context.Context, read func() []Outcome) *state {
 		if force || !detached.adoptConcurrentRead() {
 			detached.storeRead(ctx, read())
@@ -99,6 +100,20 @@ func (v *evaluation) decideOnNewRead(ctx context.Context, force bool) {
 	v.catchUp()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), v.readTimeout)
 	defer cancel()
+	v.commit(ctx, nil, false)
+}
+
+// decideCompanion reads sparingly, because the other triggers' sources may bill per call.
+// IsActive never reads: it follows GetMetrics, whose read may be in flight on another pod.
+func (v *evaluation) decideCompanion(ctx context.Context, req *Request) {
+	switch idle := v.obs.Idle(); {
+	case v.obs.CompanionOff() != 0:
+	case idle && req.Poked:
+		v.decideOnNewRead(ctx, true)
+		return
+	case !idle && !req.ActivityOnly && v.shouldRead(&v.subject) && !v.awaitRead(ctx, false):
+		v.Advance(time.Now())
+	}
 	v.commit(ctx, nil, false)
 }
 
@@ -130,7 +145,7 @@ func (v *evaluation) storeRead(ctx context.Context, outcomes []Outcome) {
 	}
 	v.catchUp()
 	v.Advance(time.Now())
-	v.commit(ctx, outcomes, false)
+	v.commit(ctx, outcomes, v.policy.Companion && v.obs.Idle()) // an activation request must not lose to a cached 0
 	if len(v.step.In.Outcomes) > 0 {
 		v.memory.update(v.key, func(s *slot, _ time.Time) { s.reads.Unreported = v.step.Record.ReadAt })
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/egress"
 	"github.com/dashpot-project/dashpot/pkg/metadata"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/companion"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/cron"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/externalmetric"
@@ -48,6 +49,8 @@ type Options struct {
 	Pods Pods
 	// Delegates serves external-metric triggers. If nil, they are invalid.
 	Delegates Delegates
+	// ScaledObjects serves companion triggers. If nil, they parse but cannot be read.
+	ScaledObjects ScaledObjects
 	// Endpoints lists the ready endpoints of a Service as URL hosts. If nil, triggers that set
 	// aggregateFromKubeServiceEndpoints are invalid.
 	Endpoints func(ctx context.Context, namespace, service, port string) ([]string, error)
@@ -70,6 +73,14 @@ type Delegates interface {
 	Read(ctx context.Context, delegate, namespace, metric string, selector labels.Selector) ([]resource.Quantity, error)
 }
 
+// ScaledObjects reads the metrics that KEDA serves for a ScaledObject.
+type ScaledObjects interface {
+	// Siblings returns at least one metric, and none of a companion trigger.
+	Siblings(namespace, name string) ([]scaling.Sibling, error)
+	// ReadSibling returns the items of one metric.
+	ReadSibling(ctx context.Context, namespace, name, metric string) ([]resource.Quantity, error)
+}
+
 // Table holds all trigger types and their connections. It is safe for concurrent use.
 type Table struct{ registry driver.Registry }
 
@@ -86,6 +97,7 @@ func New(o Options) *Table {
 	cron.Register(&t.registry)
 	podusage.Register(&t.registry, config, o.Pods)
 	externalmetric.Register(&t.registry, config, o.Delegates)
+	companion.Register(&t.registry, config, o.ScaledObjects)
 	return t
 }
 

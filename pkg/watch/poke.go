@@ -44,6 +44,10 @@ func (w *Watcher) Poke(namespace, name string) int {
 		return 0
 	}
 	for s := range object.streams {
+		if s.policy.Companion {
+			s.poked = true
+			w.plan(s, now)
+		}
 		if !s.inactive() {
 			s.forgetOutcomes()
 		}

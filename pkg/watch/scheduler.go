@@ -67,7 +67,7 @@ func (w *Watcher) tend(ctx context.Context, s *stream, now time.Time) {
 			w.enqueue(p, ticks)
 		}
 		w.due.set(s, earlier(w.nextTick(s, now), s.expires))
-	case s.slow && !s.known:
+	case s.slow && !s.known, s.poked:
 		w.evaluate(ctx, s, &w.slowStarts, nil)
 		w.due.set(s, s.expires)
 	default:
@@ -80,7 +80,9 @@ func (w *Watcher) tend(ctx context.Context, s *stream, now time.Time) {
 func (w *Watcher) plan(s *stream, now time.Time) {
 	next := now
 	switch {
-	case !s.known:
+	case !s.known, s.poked:
+	case s.policy.Companion && s.announcer.pause > 0:
+		next = s.announcer.again
 	case len(s.probes) == 0:
 		next = now.Add(w.about(w.options.InvalidCheck))
 	case !s.announcer.active:
@@ -133,12 +135,14 @@ type job struct {
 	// onFile: others read for it. KEDA keeps a stream's metadata as they were when it first
 	// opened one, and only its polls learn of a password in them that has changed.
 	onFile bool
+	poked  bool
 }
 
 // evaluate queues an evaluation. There is one at a time per stream.
 func (w *Watcher) evaluate(ctx context.Context, s *stream, p *pool, outcomes []scaling.Outcome) {
 	s.evaluating = true
-	p.jobs = append(p.jobs, job{s, outcomes, s.known && outcomes == nil})
+	p.jobs = append(p.jobs, job{s, outcomes, s.known && outcomes == nil, s.poked})
+	s.poked = false
 	if p.busy < workers {
 		p.busy++
 		w.running.Go(func() { w.work(ctx, p) })
@@ -155,7 +159,7 @@ func (w *Watcher) work(ctx context.Context, p *pool) {
 		bounded, cancel := context.WithTimeout(ctx, w.options.EvaluateTimeout)
 		decision := w.evaluator.Evaluate(bounded, scaling.Request{
 			Ref: next.stream.ref, Policy: next.stream.policy, Outcomes: next.outcomes,
-			OnFile: next.onFile,
+			OnFile: next.onFile, Poked: next.poked,
 		})
 		cancel()
 		w.decided(ctx, next.stream, decision)

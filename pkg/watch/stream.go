@@ -38,6 +38,8 @@ type stream struct {
 	// evaluating: an evaluation is queued or under way. wanted: outcomes have come
 	// that call for one.
 	evaluating, wanted bool
+	// poked is true while an activation request for a companion waits for its evaluation.
+	poked bool
 }
 
 // probe is the triggers of one stream that live on one server.
@@ -59,7 +61,7 @@ func newStream(ref scaling.Ref, policy *scaling.Policy) *stream {
 		ref: ref, policy: policy, index: -1,
 		announce: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
-	if policy.Invalid != nil {
+	if policy.Invalid != nil || policy.Companion { // KEDA polls the siblings of a companion
 		return s
 	}
 	s.readTimeout = policy.ReadTimeout()

@@ -41,6 +41,10 @@ func noticeOf(d *scaling.Decision) (n notice, ok bool) {
 		return notice{reasonInvalidPolicy, oneLine(d.Err)}, true
 	case d.Native || d.Key.Kind == scaling.KindStabilizedMetric:
 		return nativeNoticeOf(d)
+	case d.Companion.NotApplicable():
+		return firstOf(d, badCondition{"ScalingActive", false}), true
+	case d.Held != nil && d.Companion != 0:
+		return notice{reasonHeld, d.Why()}, true
 	case d.Held != nil:
 		return notice{reasonHeld, fmt.Sprintf("held at %d replicas: %s", d.Replicas, oneLine(d.Held))}, true
 	case d.Err != nil:

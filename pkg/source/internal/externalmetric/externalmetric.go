@@ -185,6 +185,9 @@ func (e external) read(ctx context.Context, queries []externalQuery) ([]scaling.
 	return outcomes, nil
 }
 
+// Sum adds up the items of a metric, as the HPA does.
+func Sum(values []resource.Quantity) (scaling.Outcome, error) { return combined(values, combineSum) }
+
 // combined is the number that the items of a metric come to. Each is rounded up to
 // thousandths, as an HPA does, and they add up exactly. As in KEDA, what is below 0
 // counts as 0.
