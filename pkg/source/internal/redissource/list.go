@@ -1,6 +1,7 @@
 package redissource
 
 import (
+	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -8,6 +9,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/metadata"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/jobqueue"
 )
 
 var lengthCommands = map[string]string{"list": "llen", "set": "scard", "zset": "zcard", "hash": "hlen"}
@@ -42,10 +44,16 @@ var (
 func listType(t topology, timeout time.Duration) driver.Type {
 	return driver.Type{
 		Name:     "redis" + string(t),
-		Keys:     append([]metadata.Key{listNameKey, listLengthKey, listActivationKey}, connectionKeys(t)...),
+		Keys:     slices.Concat([]metadata.Key{listNameKey, listLengthKey, listActivationKey}, jobqueue.SortedSetKeys(), connectionKeys(t)),
 		Interval: interval,
 		Parse: func(m *metadata.Map) (scaling.Trigger, string) {
-			q := query{measure: collectionLength, key: m.Text(listNameKey), timeout: timeout}.parse(m, t)
+			q := query{measure: collectionLength, key: m.Text(listNameKey), timeout: timeout}
+			if spec, ok := jobqueue.ParseSortedSet(m, q.key); ok {
+				q = jobQuery(spec, timeout)
+			} else if hint := jobqueue.Hint(q.key); hint != "" {
+				m.Warn("listName: %s", hint)
+			}
+			q = q.parse(m, t)
 			return scaling.Trigger{
 				Target:     driver.Target(m, listLengthKey),
 				Activation: driver.Number(m, listActivationKey),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 	"unique"
 
@@ -137,10 +138,14 @@ func (c *connection) outcomes(queries []query, results []result) []scaling.Outco
 			outcomes[i].Err = queries[i].explainLogin(a.err)
 		case a.number != absent:
 			outcomes[i] = scaling.Outcome{Value: float64(a.number), Note: a.note}
+			if a.running {
+				outcomes[i].Activity = scaling.ActivityOf(true)
+			}
 			c.existed.Put(queries[i], struct{}{})
 		default:
+			outcomes[i].Note = a.note
 			if _, existed := c.existed.Get(queries[i]); !existed {
-				outcomes[i].Note = neverSeen
+				outcomes[i].Note = strings.TrimPrefix(a.note+"; "+neverSeen, "; ")
 			}
 		}
 	}
