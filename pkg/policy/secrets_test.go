@@ -41,6 +41,7 @@ func TestNoSecretLeaves(t *testing.T) {
 	variants := map[string][][]string{ // for each type the keys to leave out, once per reading
 		"redis": redis, "redis-streams": redis, "redis-cluster": redis, "redis-cluster-streams": redis,
 		"redis-sentinel": sentinel, "redis-sentinel-streams": sentinel, "prometheus": http, "metrics-api": http,
+		"bullmq": sentinel, "sidekiq": sentinel, "celery": sentinel, "rq": sentinel, "asynq": sentinel,
 	}
 	sources := source.New(source.Options{Timeout: 5 * time.Second, Addresses: egress.Everywhere()})
 	t.Cleanup(sources.Close)
@@ -90,7 +91,7 @@ func places(name, at, modes string) values {
 		}
 		return m
 	}
-	return values{"type": name, "address": at, "listName": "jobs", "stream": "jobs", "sentinelMaster": "main"}
+	return values{"type": name, "address": at, "listName": "jobs", "stream": "jobs", "queueName": "jobs", "sentinelMaster": "main"}
 }
 
 func checkSecrets(t *testing.T, parser policy.Parser, sources *source.Table, server *echo, metadata, secrets values) {

@@ -27,12 +27,12 @@ func reaching(t *testing.T, networks ...string) *Table {
 
 // triggersAt are triggers of each type that connects to anything, at one address.
 func triggersAt(address string) map[string]values {
-	redis := values{"address": address, "listName": "jobs", "stream": "jobs", "sentinelMaster": "main"}
+	redis := values{"address": address, "listName": "jobs", "stream": "jobs", "queueName": "jobs", "sentinelMaster": "main"}
 	all := map[string]values{
 		"prometheus":  {"serverAddress": "http://" + address, "query": "jobs", "threshold": "5"},
 		"metrics-api": {"url": "http://" + address, "valueLocation": "jobs", "targetValue": "5"},
 	}
-	for _, name := range []string{"redis", "redis-cluster", "redis-sentinel", "redis-streams", "redis-cluster-streams", "redis-sentinel-streams"} {
+	for _, name := range []string{"redis", "redis-cluster", "redis-sentinel", "redis-streams", "redis-cluster-streams", "redis-sentinel-streams", "bullmq"} {
 		all[name] = redis
 	}
 	return all
