@@ -118,7 +118,7 @@ func TestProblems(t *testing.T) {
 	}{
 		{"listLength", jobs(values{"listLength": "0"}), []string{`listLength "0": must be a number from 0.001 to 9000000000000`}},
 		{"misspelled credential", jobs(values{"pasword": "9"}), []string{"pasword: unknown key, did you mean password?"}},
-		{"missing source", jobs(values{"source": "-"}), []string{"source is missing: must be one of redis, redis-streams, redis-cluster, redis-cluster-streams, redis-sentinel, redis-sentinel-streams, prometheus, metrics-api, cron, cpu, memory, external-metric, scaledobject"}},
+		{"missing source", jobs(values{"source": "-"}), []string{"source is missing: must be one of redis, redis-streams, redis-cluster, redis-cluster-streams, redis-sentinel, redis-sentinel-streams, bullmq, sidekiq, celery, rq, asynq, prometheus, metrics-api, cron, cpu, memory, external-metric, scaledobject"}},
 		{"min above max", jobs(values{"behavior": "{}", "minReplicaCount": "9", "maxReplicaCount": "8"}), []string{"minReplicaCount 9: must not be above maxReplicaCount 8"}},
 		{"max zero", jobs(values{"behavior": "{}", "maxReplicaCount": "0"}), []string{`maxReplicaCount "0": must be a whole number from 1 to 1000000`}},
 		{"size", jobs(values{"listName": strings.Repeat("x", 64<<10), "listLenght": "9"}), []string{"metadata has 65608 bytes in keys and values, at most 65536 are allowed"}},
@@ -195,7 +195,7 @@ func TestSourceSuggestions(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.source, func(t *testing.T) {
-			want := `source "` + tt.source + `": must be one of redis, redis-streams, redis-cluster, redis-cluster-streams, redis-sentinel, redis-sentinel-streams, prometheus, metrics-api, cron, cpu, memory, external-metric, scaledobject`
+			want := `source "` + tt.source + `": must be one of redis, redis-streams, redis-cluster, redis-cluster-streams, redis-sentinel, redis-sentinel-streams, bullmq, sidekiq, celery, rq, asynq, prometheus, metrics-api, cron, cpu, memory, external-metric, scaledobject`
 			if tt.want != "" {
 				want += " (" + tt.want + ")"
 			}
