@@ -56,6 +56,9 @@ func TestNoSecretLeaves(t *testing.T) {
 		if (variants[name] == nil) != (len(secrets) == 0) {
 			t.Errorf("%s: a type with secrets and without a test", name)
 		}
+		if len(secrets) == 0 {
+			continue
+		}
 		authModes := []string{""}
 		switch name {
 		case "prometheus":
