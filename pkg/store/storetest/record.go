@@ -39,7 +39,7 @@ func fill(v reflect.Value, counter *int) {
 		v.SetBool(true)
 	case reflect.Int, reflect.Int32, reflect.Int64:
 		v.SetInt(int64(*counter))
-	case reflect.Uint64:
+	case reflect.Uint8, reflect.Uint64:
 		v.SetUint(uint64(*counter))
 	case reflect.Float64:
 		v.SetFloat(float64(*counter) + 0.1)
