@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/dashpot-project/dashpot/internal/hpabehavior"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
@@ -73,7 +74,7 @@ func newHPA(h *autoscalingv2.HorizontalPodAutoscaler) *hpa {
 // commonOf is what both doors use of an HPA, but for its metrics.
 func commonOf(h *autoscalingv2.HorizontalPodAutoscaler) hpa {
 	kept := claimOf(h)
-	kept.opaque, kept.others = opaqueness(h.Spec.Behavior), len(h.Spec.Metrics) > 1
+	kept.opaque, kept.others = hpabehavior.Overrides(h.Spec.Behavior), len(h.Spec.Metrics) > 1
 	kept.tolerance = algorithm.Tolerance{Down: algorithm.DefaultTolerance, Up: algorithm.DefaultTolerance}
 	if b := h.Spec.Behavior; b != nil {
 		kept.tolerance = algorithm.Tolerance{Down: toleranceOf(b.ScaleDown), Up: toleranceOf(b.ScaleUp)}

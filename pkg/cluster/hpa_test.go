@@ -9,6 +9,7 @@ import (
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 
+	"github.com/dashpot-project/dashpot/internal/hpabehavior"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
@@ -121,7 +122,7 @@ func TestOpaqueness(t *testing.T) {
 		want           []string
 	}{
 		{"transparent", transparent, nil},
-		{"no behavior", "", []string{noBehavior}},
+		{"no behavior", "", hpabehavior.Overrides(nil)},
 		{"an empty behavior: the defaults of Kubernetes", " {}", []string{
 			"spec.behavior.scaleUp.policies is Pods 4 per 15 s, Percent 100 per 15 s" + anyJump,
 			"spec.behavior.scaleDown.stabilizationWindowSeconds is 300, want 0",

@@ -9,6 +9,7 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/dashpot-project/dashpot/internal/hpabehavior"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
@@ -43,7 +44,7 @@ func newNativeHPA(h *autoscalingv2.HorizontalPodAutoscaler) *nativeHPA {
 	kept.scaledToZero = isTrue(conditionOf(h.Status, autoscalingv2.ScaledToZero))
 	kept.disabled = isDisabled(h.Status)
 	if kept.toZero && h.Spec.Behavior != nil {
-		kept.cannotWake = sleepless(h.Spec.Behavior.ScaleUp)
+		kept.cannotWake = hpabehavior.CannotActivate(h.Spec.Behavior.ScaleUp)
 	}
 	return kept
 }

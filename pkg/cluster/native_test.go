@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/dashpot-project/dashpot/internal/hpabehavior"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
@@ -81,7 +82,7 @@ func TestNativeHPABecomesAnObservation(t *testing.T) {
 		{"failing is not disabled", zero, failing, func(o *scaling.Observation) { o.ToZero = true }},
 		{"a behavior that never wakes", hpaSpec(percent, "jobs: "+five) + "\nminReplicas: 0\n", "{}", func(o *scaling.Observation) {
 			o.ToZero = true
-			o.HPA.CannotWake = sleepless(clustertest.Parse[autoscalingv2.HPAScalingRules](t, "{policies: [{type: Percent, value: 100, periodSeconds: 15}]}"))
+			o.HPA.CannotWake = hpabehavior.CannotActivate(clustertest.Parse[autoscalingv2.HPAScalingRules](t, "{policies: [{type: Percent, value: 100, periodSeconds: 15}]}"))
 			o.HPA.Opaque = []string{"spec.behavior.scaleUp.policies is Percent 100 per 15 s, want one without a rate limit: Pods 100000 per 1 s"}
 		}},
 		{"and need not", hpaSpec(percent, "jobs: "+five), "{}", func(o *scaling.Observation) {
@@ -89,7 +90,7 @@ func TestNativeHPABecomesAnObservation(t *testing.T) {
 		}},
 		{"no behavior", hpaSpec("", "jobs: "+five), "{}", func(o *scaling.Observation) {
 			o.HPA.Tolerance = algorithm.Tolerance{Down: 0.1, Up: 0.1}
-			o.HPA.Opaque = []string{noBehavior}
+			o.HPA.Opaque = hpabehavior.Overrides(nil)
 		}},
 	}
 	for _, test := range tests {

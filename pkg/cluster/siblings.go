@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/dashpot-project/dashpot/internal/hpabehavior"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
@@ -100,7 +101,7 @@ func newCompanionHPA(h *autoscalingv2.HorizontalPodAutoscaler, metrics []hpaMetr
 	if b := h.Spec.Behavior; b != nil && b.ScaleDown != nil {
 		rules = *b.ScaleDown
 	}
-	c := &companionHPA{opaque: downward().opaqueness(&rules), stepWait: stepWait(rules)}
+	c := &companionHPA{opaque: hpabehavior.ScaleDownOverrides(h.Spec.Behavior), stepWait: stepWait(rules)}
 	for _, m := range h.Spec.Metrics {
 		if m.External == nil {
 			continue
@@ -126,7 +127,7 @@ func stepWait(rules autoscalingv2.HPAScalingRules) time.Duration {
 	for _, p := range rules.Policies {
 		period = max(period, p.PeriodSeconds)
 	}
-	return time.Duration(valueOr(rules.StabilizationWindowSeconds, defaultDownWindow)+period) * time.Second
+	return time.Duration(valueOr(rules.StabilizationWindowSeconds, hpabehavior.DefaultDownWindow)+period) * time.Second
 }
 
 // observeSiblings completes the observation of a companion. Just after it was added, the

@@ -1,6 +1,7 @@
-package cluster
+package hpabehavior
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,9 +18,9 @@ const (
 	jumpPeriod  = 1 // second, the shortest that Kubernetes accepts
 )
 
-// defaultDownWindow is the controller's --horizontal-pod-autoscaler-downscale-
+// DefaultDownWindow is the controller's --horizontal-pod-autoscaler-downscale-
 // stabilization.
-const defaultDownWindow = 300
+const DefaultDownWindow = 300
 
 const noBehavior = "spec.behavior is not set, want scaleUp and scaleDown, each with " +
 	"stabilizationWindowSeconds 0, selectPolicy Max and a policy Pods 100000 per 1 s"
@@ -47,7 +48,7 @@ func upward() direction {
 func downward() direction {
 	return direction{
 		field:    "spec.behavior.scaleDown",
-		window:   defaultDownWindow,
+		window:   DefaultDownWindow,
 		policies: []autoscalingv2.HPAScalingPolicy{{Type: autoscalingv2.PercentScalingPolicy, Value: 100, PeriodSeconds: 15}},
 		jumps: func(p autoscalingv2.HPAScalingPolicy) bool {
 			return allowsAnyPods(p) || p.Type == autoscalingv2.PercentScalingPolicy && p.Value >= 100
@@ -59,16 +60,24 @@ func allowsAnyPods(p autoscalingv2.HPAScalingPolicy) bool {
 	return p.Type == autoscalingv2.PodsScalingPolicy && jumpPods <= p.Value && p.Value <= maxJumpPods && p.PeriodSeconds <= jumpPeriod
 }
 
-// opaqueness lists what keeps an HPA from being transparent: field, value and the
+// Overrides lists what keeps an HPA from being transparent: field, value and the
 // value wanted. Fields that are not set stand for their defaults.
-func opaqueness(b *autoscalingv2.HorizontalPodAutoscalerBehavior) []string {
+func Overrides(b *autoscalingv2.HorizontalPodAutoscalerBehavior) []string {
 	if b == nil {
 		return []string{noBehavior}
 	}
-	return append(upward().opaqueness(b.ScaleUp), downward().opaqueness(b.ScaleDown)...)
+	return append(upward().overrides(b.ScaleUp), downward().overrides(b.ScaleDown)...)
 }
 
-func (d direction) opaqueness(rules *autoscalingv2.HPAScalingRules) []string {
+// ScaleDownOverrides is Overrides for a companion trigger, which leaves scale-up to the HPA.
+func ScaleDownOverrides(b *autoscalingv2.HorizontalPodAutoscalerBehavior) []string {
+	if b == nil {
+		return downward().overrides(nil)
+	}
+	return downward().overrides(b.ScaleDown)
+}
+
+func (d direction) overrides(rules *autoscalingv2.HPAScalingRules) []string {
 	if rules == nil {
 		rules = &autoscalingv2.HPAScalingRules{}
 	}
@@ -80,7 +89,7 @@ func (d direction) opaqueness(rules *autoscalingv2.HPAScalingRules) []string {
 	if rules.Tolerance != nil && !rules.Tolerance.IsZero() {
 		report("tolerance", "is %s, want 0", rules.Tolerance)
 	}
-	if window := valueOr(rules.StabilizationWindowSeconds, d.window); window != 0 {
+	if window := *cmp.Or(rules.StabilizationWindowSeconds, &d.window); window != 0 {
 		report("stabilizationWindowSeconds", "is %d, want 0", window)
 	}
 	if s := rules.SelectPolicy; s != nil && *s != autoscalingv2.MaxChangePolicySelect {

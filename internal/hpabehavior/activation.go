@@ -1,4 +1,4 @@
-package cluster
+package hpabehavior
 
 import (
 	"fmt"
@@ -8,11 +8,11 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 )
 
-// sleepless says why an HPA with these rules for scaling up never leaves zero replicas,
-// with the cure; empty if it does. A policy of Percent allows n % of 0 replicas, which is
+// CannotActivate says why an HPA with these rules for scaling up never leaves zero replicas,
+// with the fix; empty if it does. A policy of Percent allows n % of 0 replicas, which is
 // 0, so at zero there must be one of Pods, and it must count. Where nothing is set, the
 // API server fills in 4 Pods or 100 Percent, whichever is more, and all is well.
-func sleepless(up *autoscalingv2.HPAScalingRules) string {
+func CannotActivate(up *autoscalingv2.HPAScalingRules) string {
 	if up == nil {
 		return ""
 	}
@@ -40,11 +40,11 @@ func sleepless(up *autoscalingv2.HPAScalingRules) string {
 	if !slices.ContainsFunc(policies, isPods) {
 		policies = append(slices.Clone(policies), autoscalingv2.HPAScalingPolicy{Type: autoscalingv2.PodsScalingPolicy, Value: 4, PeriodSeconds: 15})
 	}
-	return cause + ": it never scales up from zero. Set in its spec:\n" + wakingBehavior(policies)
+	return cause + ": it never scales up from zero. Set in its spec:\n" + activatingBehavior(policies)
 }
 
-// wakingBehavior is a behavior with these policies that leaves zero, as YAML.
-func wakingBehavior(policies []autoscalingv2.HPAScalingPolicy) string {
+// activatingBehavior is a behavior with these policies that leaves zero, as YAML.
+func activatingBehavior(policies []autoscalingv2.HPAScalingPolicy) string {
 	var text strings.Builder
 	text.WriteString("behavior:\n  scaleUp:\n    selectPolicy: Max\n    policies:\n")
 	for _, p := range policies {

@@ -1,4 +1,4 @@
-package cluster
+package hpabehavior
 
 import (
 	"fmt"
@@ -10,7 +10,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
-	"github.com/dashpot-project/dashpot/pkg/cluster/internal/clustertest"
 )
 
 // upRules are all combinations of up to three policies with a selectPolicy, and what is
@@ -66,7 +65,7 @@ func TestCannotWakeIsTheControllersLimit(t *testing.T) {
 	said := 0
 	for _, up := range rules {
 		limited := algorithm.Limit(0, 10, algorithm.Bounds{Min: 0, Max: 100}, upBehavior(up), nil, time.Hour)
-		words := sleepless(up)
+		words := CannotActivate(up)
 		if (words != "") != (limited.Replicas == 0) {
 			t.Errorf("%s: the controller allows %d, and we say %q", describe(up), limited.Replicas, words)
 		}
@@ -82,8 +81,8 @@ func TestCannotWakeIsTheControllersLimit(t *testing.T) {
 			t.Fatalf("%s: the cure is no behavior: %v\n%s", describe(up), err, cure)
 		}
 		cured := algorithm.Limit(0, 10, algorithm.Bounds{Min: 0, Max: 100}, upBehavior(spec.Behavior.ScaleUp), nil, time.Hour)
-		if still := sleepless(spec.Behavior.ScaleUp); still != "" || cured.Replicas == 0 {
-			t.Errorf("%s: with the cure the controller allows %d, and we say %q", describe(up), cured.Replicas, still)
+		if still := CannotActivate(spec.Behavior.ScaleUp); still != "" || cured.Replicas == 0 {
+			t.Errorf("%s: with the fix the controller allows %d, and we say %q", describe(up), cured.Replicas, still)
 		}
 	}
 	if said == 0 || said == len(rules) {
@@ -134,7 +133,11 @@ behavior:
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if got := sleepless(clustertest.Parse[autoscalingv2.HPAScalingRules](t, test.up)); got != test.want {
+			var up autoscalingv2.HPAScalingRules
+			if err := yaml.UnmarshalStrict([]byte(test.up), &up); err != nil {
+				t.Fatal(err)
+			}
+			if got := CannotActivate(&up); got != test.want {
 				t.Errorf("got\n%s\nwant\n%s", got, test.want)
 			}
 		})
