@@ -9,6 +9,7 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
 // The kinds that configure autoscaling.
@@ -19,9 +20,6 @@ const (
 	KindHPA              = "HorizontalPodAutoscaler"
 	KindVPA              = "VerticalPodAutoscaler"
 )
-
-// CompanionSource is the source of a companion trigger.
-const CompanionSource = "scaledobject"
 
 // IsAutoscaler reports whether the object has one of the kinds that configure autoscaling.
 func (o *Object) IsAutoscaler() bool {
@@ -117,7 +115,7 @@ func (t Trigger) Source() string {
 }
 
 // IsCompanion reports whether this is a companion trigger.
-func (t Trigger) IsCompanion() bool { return t.Source() == CompanionSource }
+func (t Trigger) IsCompanion() bool { return t.Source() == decision.CompanionSource }
 
 // IsResource reports whether the trigger measures CPU or memory.
 func (t Trigger) IsResource() bool { return t.Source() == "cpu" || t.Source() == "memory" }

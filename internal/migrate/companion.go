@@ -8,6 +8,7 @@ import (
 	"github.com/dashpot-project/dashpot/internal/manifest"
 	"github.com/dashpot-project/dashpot/internal/offline"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
+	"github.com/dashpot-project/dashpot/pkg/decision"
 )
 
 func (m *migration) addCompanion() error {
@@ -29,9 +30,7 @@ func (m *migration) addCompanion() error {
 	}
 	// KEDA's metric names contain the trigger's index, so the companion goes last.
 	last := len(triggers)
-	m.object.Set(manifest.String("external-push"), manifest.TriggerPath(last, "type")...)
-	m.setKey(last, "scalerAddress", m.ScalerAddress)
-	m.setKey(last, "source", manifest.CompanionSource)
+	m.connect(last, "external-push", decision.CompanionSource)
 	m.setShadow(last)
 	if reason := noEffect(m.spec); reason != "" {
 		m.notef("gains only the explanations: %s", reason)

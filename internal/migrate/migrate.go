@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -26,6 +27,8 @@ type Options struct {
 	// Revert removes Dashpot from the object.
 	Revert        bool
 	ScalerAddress string
+	// ScalerAuthentication is the [KIND/]NAME of the authentication for mTLS to the scaler.
+	ScalerAuthentication string
 	// Namespace applies to objects that have none.
 	Namespace string
 	// ServiceNamespace qualifies short host names. Default: the object's namespace.
@@ -93,6 +96,27 @@ func keyPath(trigger int, key string) []string { return manifest.TriggerPath(tri
 
 func (m *migration) setKey(trigger int, key, value string) {
 	m.object.Set(manifest.String(value), keyPath(trigger, key)...)
+}
+
+// connect points a trigger at the scaler.
+func (m *migration) connect(trigger int, triggerType, source string) {
+	m.object.Set(manifest.String(triggerType), manifest.TriggerPath(trigger, "type")...)
+	m.setKey(trigger, "scalerAddress", m.ScalerAddress)
+	m.setKey(trigger, "source", source)
+	set := func(field, value string) {
+		m.object.Set(manifest.String(value), manifest.TriggerPath(trigger, "authenticationRef", field)...)
+	}
+	existing := m.object.Text(manifest.TriggerPath(trigger, "authenticationRef", "name")...)
+	switch kind, name, hasKind := strings.Cut(m.ScalerAuthentication, "/"); {
+	case m.ScalerAuthentication == "":
+	case existing != "":
+		m.notef("a trigger has only one authenticationRef; add caCert, tlsClientCert and tlsClientKey to %s", existing)
+	case hasKind:
+		set("kind", kind)
+		set("name", name)
+	default:
+		set("name", m.ScalerAuthentication)
+	}
 }
 
 func (m *migration) setShadow(trigger int) {

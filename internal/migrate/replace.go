@@ -73,9 +73,7 @@ func (m *migration) convert(i int, t manifest.Trigger) error {
 	if m.object.Kind == manifest.KindScaledJob || t.IsResource() {
 		kind = "external"
 	}
-	m.object.Set(manifest.String(kind), manifest.TriggerPath(i, "type")...)
-	m.setKey(i, "scalerAddress", m.ScalerAddress)
-	m.setKey(i, "source", t.Type)
+	m.connect(i, kind, t.Type)
 	if t.IsResource() {
 		m.setKey(i, "metricType", cmp.Or(t.MetricType, t.Metadata["type"]))
 		m.object.Delete(keyPath(i, "type")...)

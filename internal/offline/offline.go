@@ -28,7 +28,7 @@ func Keys(sourceName string) []metadata.Key { return parser().Sources.Keys(sourc
 
 // IsDashpot tells Dashpot's triggers from those of other external scalers.
 func IsDashpot(t manifest.Trigger) bool {
-	return t.IsExternal() && (t.IsCompanion() || Keys(t.Source()) != nil || strings.Contains(t.Metadata["scalerAddress"], "dashpot"))
+	return t.IsExternal() && (Keys(t.Source()) != nil || strings.Contains(t.Metadata["scalerAddress"], "dashpot"))
 }
 
 // InBoth reports whether a source is also a built-in trigger type of KEDA.
