@@ -45,6 +45,9 @@ demo: ## Show a queue scaling a workload from zero and back, in this terminal
 build: ## Build the programs into bin/
 	$(GO) build -o bin/ ./cmd/...
 
+cli: ## Build only bin/dashpot
+	$(GO) build -o bin/ ./cmd/dashpot
+
 cluster: ## Run a local control plane with KEDA, Redis and Dashpot until Ctrl-C
 	@echo "Compiling. The first run builds Kubernetes and KEDA: about 30 minutes on two cores."
 	@$(GO) build -ldflags=-w -o bin/cluster ./test/e2e/cmd/cluster
