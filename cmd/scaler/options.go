@@ -21,6 +21,7 @@ type options struct {
 	grpcAddress   string
 	observe       string
 	maxStreams    int
+	noTracking    bool
 	reflection    bool
 	kedaNamespace string
 }
@@ -34,6 +35,7 @@ func parse(args []string, getenv func(string) string, out io.Writer) (options, e
 	flags.StringVar(&o.observe, "observe", observeAuto, "read current replicas and HPAs from the Kubernetes API: on, off or auto (on if credentials are found)")
 	flags.IntVar(&o.maxStreams, "max-streams", 50_000, "maximum number of open external-push streams; further workloads are activated by KEDA's polling")
 	flags.StringVar(&o.kedaNamespace, "keda-namespace", "keda", "namespace of the Secrets and ConfigMaps that ClusterTriggerAuthentications refer to")
+	flags.BoolVar(&o.noTracking, "disable-client-tracking", false, "poll inactive Redis triggers every second instead of using Redis client tracking")
 	flags.BoolVar(&o.reflection, "grpc-reflection", false, "enable gRPC server reflection")
 	flags.StringVar(&o.TLS.ClientCA, "tls-client-ca", "", "PEM CA bundle for verifying gRPC client certificates; enables mTLS")
 	if err := flags.Read(args, getenv); err != nil {

@@ -73,7 +73,11 @@ func (p parts) run(ctx context.Context) (err error) {
 		MaxPolicies: p.options.MaxPolicies, MaxPerNamespace: p.options.MaxPerNamespace, ForgetAfter: p.options.ForgetAfter,
 	})
 	defer process.Flush(ctx, evaluator, p.Log)
-	watcher := watch.New(evaluator, measured, watch.Options{MaxStreams: p.options.maxStreams, MaxPerNamespace: p.options.MaxPerNamespace})
+	watching := watch.Options{MaxStreams: p.options.maxStreams, MaxPerNamespace: p.options.MaxPerNamespace}
+	if !p.options.noTracking {
+		watching.Tracker = p.triggers
+	}
+	watcher := watch.New(evaluator, measured, watching)
 	pokes := pokes{records.Redis, watcher}
 	p.Metrics.ShowPolicies(evaluator.Current)
 	p.Mux.Handle("/v1/", httpapi.New(p.options.Decisions, evaluator, pokes.send, p.Log))

@@ -142,6 +142,8 @@ type Outcome struct {
 	// and the value is converted to it.
 	Activity Activity
 	Target   algorithm.Milli
+	// ChangesIn, unless zero, is when Value rises without a write, as when a job becomes due.
+	ChangesIn time.Duration
 	// Note is an optional remark about Value for the user.
 	Note string
 	Err  error

@@ -42,6 +42,8 @@ type world struct {
 	hung     map[string]bool          // servers
 	lag      map[string]time.Duration // servers
 	replicas int32
+	// changesIn is added to every outcome.
+	changesIn time.Duration
 	// awake: active whatever the queues say, as within a cooldown.
 	awake bool
 	err   error
@@ -79,7 +81,7 @@ func (w *world) Read(ctx context.Context, queries []scaling.Query) []scaling.Out
 	defer w.mu.Unlock()
 	outcomes := make([]scaling.Outcome, len(queries))
 	for i, q := range queries {
-		outcomes[i].Value = w.queues[q.(query)]
+		outcomes[i] = scaling.Outcome{Value: w.queues[q.(query)], ChangesIn: w.changesIn}
 		if hung || w.broken[q.(query)] {
 			outcomes[i] = scaling.Outcome{Err: errors.New("down")}
 		}

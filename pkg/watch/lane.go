@@ -2,6 +2,7 @@ package watch
 
 import (
 	"context"
+	"time"
 
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
@@ -14,7 +15,7 @@ const batchSize = 500
 type laneKind int
 
 const (
-	// ticks: its time had come.
+	// ticks: its time had come, or its server reported a write.
 	ticks laneKind = iota
 	// pokes: somebody said that it is worth it. They do not wait behind a batch of
 	// ticks.
@@ -64,10 +65,13 @@ func (w *Watcher) serve(ctx context.Context, l *lane) {
 		for _, p := range batch {
 			timeout = max(timeout, p.stream.readTimeout)
 		}
+		began := time.Now()
+		tracked := w.track(ctx, l.key.kind, batch)
 		bounded, cancel := context.WithTimeout(ctx, timeout)
 		outcomes := w.source.Read(bounded, queriesOf(batch))
 		cancel()
 		w.take(ctx, l.key.kind, batch, outcomes)
+		w.pausePolling(tracked, began)
 	}
 }
 
@@ -120,6 +124,9 @@ func (w *Watcher) take(ctx context.Context, kind laneKind, batch []*probe, outco
 			continue
 		}
 		p.answered = true
+		if kind == pokes {
+			p.resumePolling()
+		}
 		for j, i := range p.triggers {
 			s.outcomes[i] = mine[j]
 			// Work is what exceeds the threshold strictly, as KEDA means it. A poke is news as

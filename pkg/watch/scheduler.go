@@ -64,7 +64,9 @@ func (w *Watcher) tend(ctx context.Context, s *stream, now time.Time) {
 		w.due.set(s, s.expires)
 	case s.inactive():
 		for _, p := range s.probes {
-			w.enqueue(p, ticks)
+			if p.tick(now) {
+				w.enqueue(p, ticks)
+			}
 		}
 		w.due.set(s, earlier(w.nextTick(s, now), s.expires))
 	case s.slow && !s.known, s.poked:

@@ -44,6 +44,8 @@ type stream struct {
 
 // probe is the triggers of one stream that live on one server.
 type probe struct {
+	tracking
+
 	stream *stream
 	server string
 	// query is set for a trigger that may be slow. It gets its own lane, shared only with
@@ -108,7 +110,8 @@ func (s *stream) inactive() bool {
 // forgetOutcomes makes the next evaluation wait for an answer of every server.
 func (s *stream) forgetOutcomes() {
 	for _, p := range s.probes {
-		p.answered = false
+		p.answered, p.notifications = false, 0
+		p.resumePolling()
 	}
 }
 

@@ -1,5 +1,6 @@
 // Package watch implements push activation. It polls the sources of inactive triggers that
 // have an open stream from KEDA, and notifies the stream when a trigger becomes active.
+// A source that reports writes is read after each one, and polled only as a safety net.
 //
 // All streams share one scheduler, so a stream costs only its gRPC handler's goroutine and
 // a heap entry. Reads are batched per server: an unresponsive server delays no other.
@@ -45,6 +46,8 @@ type Options struct {
 	MaxPerNamespace int
 	// Random is a source of numbers in [0, 1), for all that is spread; math/rand's.
 	Random func() float64
+	// Tracker reports writes. Triggers that it tracks are polled every 30 s. Optional.
+	Tracker scaling.Tracker
 }
 
 func (o Options) withDefaults() Options {

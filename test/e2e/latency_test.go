@@ -3,65 +3,38 @@
 package e2e
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-// TestActivationLatency measures how long a first job waits for a replica: by
-// external-push and a poke, by external-push alone, and by KEDA's own trigger polled
-// every second.
+// TestActivationLatency compares the time from RPUSH to spec.replicas: 1 for external-push,
+// without an activation request, and for KEDA's own trigger polled every second.
 func TestActivationLatency(t *testing.T) {
-	const runs = 10
-	poked := newWorkload(t, env.pair, 0)
-	pushed := newWorkload(t, env.pair, 0)
-	polled := newWorkload(t, env.pair, 0)
-	o := object{max: 20, polling: 1, cooldown: 1, behavior: transparent}
+	const rounds = 9
+	pushed, polled := newWorkload(t, env.pair, 0), newWorkload(t, env.pair, 0)
 	metadata := map[string]string{"cooldownPeriod": "1", "behavior": jumpUp + "\nscaleDown: {stabilizationWindowSeconds: 0}"}
-	for w, tr := range map[*workload]trigger{
-		poked: poked.dashpot("jobs", metadata), pushed: pushed.dashpot("jobs", metadata), polled: polled.keda("jobs"),
-	} {
-		o.triggers = []trigger{tr}
-		w.apply(o)
+	for w, tr := range map[*workload]trigger{pushed: pushed.dashpot("jobs", metadata), polled: polled.keda("jobs")} {
+		w.apply(object{max: 20, polling: 1, cooldown: 1, behavior: transparent, triggers: []trigger{tr}})
 	}
-	time.Sleep(5 * time.Second)
-	poke := func(w *workload) {
-		if _, err := scenario.Post(t.Context(), fmt.Sprintf("http://%s/v1/poke/%s/%s", env.pair.HTTPAddr(0), w.Namespace, scenario.Worker)); err != nil {
-			t.Errorf("poke: %v", err)
+	took := map[*workload][]time.Duration{}
+	for round := range rounds {
+		time.Sleep(7 * time.Second)                          // until the scaler has noticed that the trigger is inactive
+		phase := time.Duration(round) * time.Second / rounds // covers KEDA's polling interval evenly
+		for _, w := range []*workload{pushed, polled} {
+			time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second + phase)))
+			start := time.Now()
+			w.Queue("jobs", 1)
+			took[w] = append(took[w], w.Await(1, time.Minute).Sub(start).Round(100*time.Microsecond))
+			w.Queue("jobs", 0)
 		}
+		pushed.Await(0, time.Minute)
+		polled.Await(0, time.Minute)
 	}
-	t.Logf("push to replica 1 over %d runs:", runs)
-	for _, c := range []struct {
-		name string
-		w    *workload
-		poke func(*workload)
-	}{
-		{"external-push and poke", poked, poke},
-		{"external-push", pushed, func(*workload) {}},
-		{"KEDA's redis trigger, pollingInterval 1", polled, func(*workload) {}},
-	} {
-		var took []time.Duration
-		for run := range runs {
-			time.Sleep(time.Duration(run) * 97 * time.Millisecond) // any phase of a poll
-			took = append(took, timeToOne(c.w, c.poke))
-		}
-		slices.Sort(took)
-		t.Logf("%-42s min %4d ms, median %4d ms, max %4d ms", c.name, took[0].Milliseconds(), took[runs/2].Milliseconds(), took[runs-1].Milliseconds())
+	median := func(name string, w *workload) float64 {
+		slices.Sort(took[w])
+		t.Logf("%s: median %v of %v", name, took[w][rounds/2], took[w])
+		return took[w][rounds/2].Seconds()
 	}
-}
-
-// timeToOne pushes a job to a sleeping workload, waits for its first replica, and puts
-// it back to sleep.
-func timeToOne(w *workload, poke func(*workload)) time.Duration {
-	w.T.Helper()
-	start := time.Now()
-	w.Queue("jobs", 1)
-	poke(w)
-	first := w.Await(1, time.Minute)
-	w.Queue("jobs", 0)
-	w.Await(0, time.Minute)
-	return first.Sub(start)
+	t.Logf("ratio of the medians: %.1f", median("KEDA, pollingInterval 1", polled)/median("external-push", pushed))
 }

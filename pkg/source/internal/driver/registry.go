@@ -29,6 +29,9 @@ type ReadFunc[Q scaling.Query] func(ctx context.Context, queries []Q) ([]scaling
 
 // Registry routes metadata and queries to their source. It implements source.Table.
 type Registry struct {
+	// Tracker is set by the source that can report writes.
+	Tracker scaling.Tracker
+
 	types   []Type
 	readers []ReadFunc[scaling.Query]
 	closers []func()

@@ -86,5 +86,8 @@ func Register(r *driver.Registry, config driver.Config) {
 		types = append(types, jobType(f, config.Timeout))
 	}
 	driver.Register(r, reader.read, types...)
+	tracker, stop := newTracker(reader)
+	r.Tracker = tracker
+	r.OnClose(stop)
 	r.OnClose(reader.servers.Close)
 }

@@ -148,6 +148,7 @@ func (c *connection) outcomes(queries []query, results []result) []scaling.Outco
 				outcomes[i].Note = strings.TrimPrefix(a.note+"; "+neverSeen, "; ")
 			}
 		}
+		outcomes[i].ChangesIn = a.changesIn
 	}
 	return outcomes
 }
