@@ -154,7 +154,7 @@ func (c *migrateCommand) fetch(cmd *cobra.Command, name string) (*manifest.File,
 func (c *migrateCommand) migrate(ctx context.Context, all []*manifest.Object, stderr io.Writer) (summary string) {
 	var objects []*manifest.Object
 	for _, o := range all {
-		if o.Kind == manifest.KindScaledObject || o.Kind == manifest.KindScaledJob {
+		if kind := o.IntendedKind(); kind == manifest.KindScaledObject || kind == manifest.KindScaledJob {
 			objects = append(objects, o)
 		} else if strings.HasSuffix(o.Kind, "TriggerAuthentication") {
 			c.options.Authentications = append(c.options.Authentications, o)

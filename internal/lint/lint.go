@@ -60,11 +60,15 @@ func Check(ctx context.Context, objects []*manifest.Object) (findings []Finding,
 	var all []*autoscaler
 	metrics := metricIndex{}
 	for _, o := range objects {
-		if !o.IsAutoscaler() {
+		kind := o.IntendedKind()
+		if kind == "" {
 			continue
 		}
 		a := &autoscaler{Object: o, metrics: metrics}
 		all = append(all, a)
+		if kind != o.Kind {
+			a.reportf(invalidValue, a.Line("kind"), "change it to "+kind, "unknown kind %q", o.Kind)
+		}
 		if o.Kind == manifest.KindStabilizedMetric { // first, because the other kinds refer to it
 			a.checkMetric()
 		}

@@ -30,6 +30,7 @@ func (a *autoscaler) checkTrigger(i int, t manifest.Trigger) *scaling.Policy {
 	}
 	if !offline.IsDashpot(t) {
 		a.checkKEDAKeys(i, t)
+		a.checkResourceType(i, t)
 		return nil
 	}
 	if t.Metadata["scalerAddress"] == "" {
@@ -65,6 +66,16 @@ func (a *autoscaler) checkKEDAKeys(i int, t manifest.Trigger) {
 				a.reportf(unknownKey, line, "change it to "+near+key[len(name):], "%s: unknown key, ignored", key)
 			}
 		}
+	}
+}
+
+func (a *autoscaler) checkResourceType(i int, t manifest.Trigger) {
+	switch line := a.Line(manifest.TriggerPath(i, "metadata", "type")...); {
+	case !t.IsResource():
+	case t.Metadata["type"] != "":
+		a.reportf(triggerSetting, line, "replace it with metricType on the trigger", "metadata.type was removed in KEDA 2.18")
+	case t.MetricType == "":
+		a.reportf(invalidTrigger, line, "set it next to type, to Utilization or AverageValue", "a %s trigger needs metricType", t.Type)
 	}
 }
 

@@ -16,6 +16,7 @@ const byteOrderMark = "\ufeff"
 
 var (
 	errorLine  = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+	tabIndent  = regexp.MustCompile(`(?m)^ *\t`)
 	template   = regexp.MustCompile(`(?m)^[^#\n]*\{\{`)
 	helmAction = regexp.MustCompile(`(?m)^[^#\n]*\{\{.*(\.Values\b|\.Release\.|\.Chart\.|include ")`)
 )
@@ -160,5 +161,12 @@ func (d *document) syntaxError(err error) error {
 			line = n
 		}
 	}
-	return d.errorAt(line, "invalid YAML: "+message, "check the indentation, quotes and brackets from this line on")
+	fix := "check the indentation, quotes and brackets from this line on"
+	switch {
+	case strings.Contains(d.text, "\u00a0"):
+		fix = "replace the non-breaking spaces with plain spaces"
+	case tabIndent.MatchString(d.text):
+		fix = "indent with spaces instead of tabs"
+	}
+	return d.errorAt(line, "invalid YAML: "+message, fix)
 }

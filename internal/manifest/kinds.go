@@ -10,6 +10,7 @@ import (
 
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/decision"
+	"github.com/dashpot-project/dashpot/pkg/metadata"
 )
 
 // The kinds that configure autoscaling.
@@ -21,10 +22,15 @@ const (
 	KindVPA              = "VerticalPodAutoscaler"
 )
 
+var autoscalerKinds = []string{KindScaledObject, KindScaledJob, KindStabilizedMetric, KindHPA, KindVPA}
+
 // IsAutoscaler reports whether the object has one of the kinds that configure autoscaling.
 func (o *Object) IsAutoscaler() bool {
-	return slices.Contains([]string{KindScaledObject, KindScaledJob, KindStabilizedMetric, KindHPA, KindVPA}, o.Kind)
+	return slices.Contains(autoscalerKinds, o.Kind)
 }
+
+// IntendedKind returns the autoscaler kind that the object's kind equals or misspells, or "".
+func (o *Object) IntendedKind() string { return metadata.Nearest(o.Kind, autoscalerKinds) }
 
 // ScaledObjectSpec is the spec of a KEDA 2.21 ScaledObject. KEDA's own type would link its
 // admission webhooks and controller-runtime.

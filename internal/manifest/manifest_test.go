@@ -110,6 +110,19 @@ func TestEditDoesNotLeakThroughAnAlias(t *testing.T) {
 	}
 }
 
+func TestDiffOfAListWithoutAFinalNewline(t *testing.T) {
+	f := parse(t, "- kind: A\n- kind: B")
+	for _, o := range f.Objects {
+		o.Set(Int(1), "x")
+	}
+	var got strings.Builder
+	const end = "\n\\ No newline at end of file\n"
+	want := "--- f.yaml\n+++ f.yaml\n@@ -1,2 +1,4 @@\n - kind: A\n+  x: 1\n-- kind: B" + end + "+- kind: B\n+  x: 1" + end
+	if err := Diff(&got, []*File{f}); err != nil || got.String() != want {
+		t.Error(err, got.String())
+	}
+}
+
 func TestErrorsNameTheLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"a: 1\nb: c: d\n":                "f.yaml:9: invalid YAML",

@@ -8,8 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/aymanbagabas/go-udiff"
 )
 
 // Print writes the files with their edits as one UTF-8 stream that kubectl can apply.
@@ -83,31 +81,4 @@ func (f *File) stage(staged map[string]string) error {
 	staged[temporary.Name()] = target
 	_, err = temporary.Write(data)
 	return errors.Join(err, temporary.Chmod(info.Mode().Perm()), temporary.Sync(), temporary.Close())
-}
-
-// Diff writes the edits as a unified diff.
-func Diff(w io.Writer, files []*File) error {
-	for _, f := range files {
-		texts, err := f.render()
-		if err != nil {
-			return err
-		}
-		var original strings.Builder
-		var edits []udiff.Edit
-		// Comparing document by document keeps large files fast and their hunks small.
-		for i, d := range f.documents {
-			for _, e := range udiff.Lines(d.text, texts[i]) {
-				edits = append(edits, udiff.Edit{Start: original.Len() + e.Start, End: original.Len() + e.End, New: e.New})
-			}
-			original.WriteString(d.text)
-		}
-		diff, err := udiff.ToUnified(f.Name, f.Name, original.String(), edits, udiff.DefaultContextLines)
-		if err != nil {
-			return fmt.Errorf("compare %s: %w", f.Name, err)
-		}
-		if _, err := io.WriteString(w, diff); err != nil {
-			return err
-		}
-	}
-	return nil
 }

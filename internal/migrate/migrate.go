@@ -74,6 +74,8 @@ func (m *migration) run() (err error) {
 		return err
 	}
 	switch {
+	case m.object.Kind != manifest.KindScaledObject && m.object.Kind != manifest.KindScaledJob:
+		return fmt.Errorf("kind %q must be ScaledObject or ScaledJob", m.object.Kind)
 	case m.object.APIVersion != "keda.sh/v1alpha1":
 		return fmt.Errorf("apiVersion is %q, but Dashpot needs keda.sh/v1alpha1 (KEDA 2)", m.object.APIVersion)
 	case len(m.spec.Triggers) == 0:

@@ -69,6 +69,9 @@ func (m *migration) convert(i int, t manifest.Trigger) error {
 	if err := cmp.Or(m.checkAuthentication(t), m.convertKeys(i, t)); err != nil {
 		return err
 	}
+	if t.IsResource() && t.MetricType == "" && t.Metadata["type"] == "" {
+		return errors.New("it has no metricType; set it next to type, to Utilization or AverageValue")
+	}
 	kind := "external-push"
 	if m.object.Kind == manifest.KindScaledJob || t.IsResource() {
 		kind = "external"

@@ -69,8 +69,8 @@ func (m *migration) restoreBehavior() error {
 			m.notef("dropped the behavior of triggers[%d]: the HPA has only one, taken from triggers[%d]", j, i)
 		}
 	}
-	if p, _ := offline.Trigger(t); m.spec.ScalesToZero() {
-		m.object.Set(manifest.Int(int((m.spec.Cooldown()+p.Cooldown)/time.Second)), "spec", "cooldownPeriod")
+	if m.spec.ScalesToZero() {
+		m.object.Set(manifest.Int(int((m.spec.Cooldown()+offline.Cooldown(t))/time.Second)), "spec", "cooldownPeriod")
 	}
 	return nil
 }

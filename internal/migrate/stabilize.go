@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -15,6 +14,8 @@ import (
 )
 
 const defaultBehavior = "{}"
+
+var transparent = yaml.MustParse(scaling.TransparentBehavior).Field("behavior").Value.YNode()
 
 // passThroughReason says why the object's triggers cannot have a behavior, or returns "".
 func (m *migration) passThroughReason() string {
@@ -58,7 +59,13 @@ func (m *migration) stabilize() error {
 	if m.spec.ScalesToZero() {
 		m.object.Set(manifest.Int(kedaCooldown), "spec", "cooldownPeriod")
 	}
-	return m.makeHPATransparent()
+	tolerance := m.supportsTolerance()
+	m.object.Set(transparent, manifest.BehaviorPath()...)
+	if !tolerance {
+		m.object.Delete(manifest.BehaviorPath("scaleUp", "tolerance")...)
+		m.object.Delete(manifest.BehaviorPath("scaleDown", "tolerance")...)
+	}
+	return nil
 }
 
 func (m *migration) stabilizeTrigger(i int, t manifest.Trigger, cooldown int) (err error) {
@@ -80,20 +87,7 @@ func (m *migration) stabilizeTrigger(i int, t manifest.Trigger, cooldown int) (e
 		}
 	}
 	m.setKey(i, "behavior", string(behavior))
-	return m.validate(i)
-}
-
-func (m *migration) makeHPATransparent() error {
-	text := scaling.TransparentBehavior
-	if !m.supportsTolerance() {
-		text = strings.ReplaceAll(text, "    tolerance: \"0\"\n", "")
-	}
-	behavior, err := manifest.Value(strings.TrimPrefix(text, "behavior:"))
-	if err != nil {
-		return err
-	}
-	m.object.Set(behavior, manifest.BehaviorPath()...)
-	return nil
+	return offline.CheckBehavior(string(behavior))
 }
 
 // supportsTolerance reports whether the cluster accepts the HPA's tolerance field. For an

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 	"unicode"
 
 	"github.com/dashpot-project/dashpot/internal/manifest"
@@ -49,6 +50,31 @@ func Trigger(t manifest.Trigger) (*scaling.Policy, []string) {
 	}
 	p := parser().Parse(t.Metadata)
 	return p, slices.DeleteFunc(problems(p), func(problem string) bool { return isAbout(problem, unknown) })
+}
+
+// Cooldown returns a Dashpot trigger's cooldownPeriod, or the default.
+func Cooldown(t manifest.Trigger) time.Duration {
+	return parseKey("cooldownPeriod", t.Metadata["cooldownPeriod"]).Cooldown
+}
+
+// validBehaviors saves time: many objects share a behavior, and it is slow to parse.
+var validBehaviors sync.Map
+
+// CheckBehavior validates the value of a behavior key.
+func CheckBehavior(text string) error {
+	if _, ok := validBehaviors.Load(text); ok {
+		return nil
+	}
+	if found := problems(parseKey("behavior", text)); len(found) > 0 {
+		return errors.New(strings.Join(found, "; "))
+	}
+	validBehaviors.Store(text, true)
+	return nil
+}
+
+// parseKey parses one common key, with the only source that requires no others.
+func parseKey(key, value string) *scaling.Policy {
+	return parser().Parse(map[string]string{"source": scaling.CompanionSource, key: value})
 }
 
 // Metric is Trigger for a StabilizedMetric.

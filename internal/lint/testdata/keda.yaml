@@ -75,3 +75,14 @@ spec: # want hpa-not-transparent: is not set # want step-within-tolerance: from 
   - type: external
     authenticationRef: {name: has-the-credentials}
     metadata: {scalerAddress: "dashpot:9090", source: prometheus, serverAddress: "https://p.example", query: up, threshold: "1", authModes: "tls,basic"}
+---
+kind: Scaledobject # want invalid-value: change it to ScaledObject
+---
+kind: ScaledObject
+metadata: {name: untyped}
+spec:
+  scaleTargetRef: {name: untyped}
+  minReplicaCount: 1
+  triggers:
+  - {type: cpu, metadata: {value: "60"}} # want invalid-trigger: metricType
+  - {type: memory, metadata: {type: Utilization, value: "60"}} # want trigger-setting: KEDA 2.18
