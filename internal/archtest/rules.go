@@ -68,6 +68,7 @@ func Rules() []Rule {
 			Package: "pkg/cluster/...", Imports: []string{scaling, decision, algorithm, apis, "pkg/policy", "internal/hpabehavior", metadata, recent},
 			Outside: []string{"k8s.io", "sigs.k8s.io/yaml", xsync},
 		},
+		{Package: "pkg/scalerhost", Imports: []string{scaling, algorithm}, Outside: []string{"google.golang.org/grpc", keda + "/pkg/scalers/externalscaler"}},
 		{Package: "pkg/watch", Imports: []string{scaling}},
 		{
 			Package: "pkg/externalscaler", Imports: []string{scaling, algorithm, "pkg/policy", recent},

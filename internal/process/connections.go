@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/dashpot-project/dashpot/pkg/scalerhost"
 	"github.com/dashpot-project/dashpot/pkg/source"
 	"github.com/dashpot-project/dashpot/pkg/store/redisstore"
 )
@@ -20,6 +21,9 @@ type Connections struct {
 	SourceMaxResponseBytes int64
 	SourceMaxConnections   int
 
+	// ScalerHost is the address of the scaler host, or empty.
+	ScalerHost, ScalerHostTLSDir string
+
 	// WatchNamespaces is empty to watch all namespaces.
 	WatchNamespaces []string
 }
@@ -31,10 +35,14 @@ func (o Options) StoreOptions(instance string, log *slog.Logger) redisstore.Opti
 
 // SourceOptions returns the source options that come from flags.
 func (o Options) SourceOptions() source.Options {
-	return source.Options{
+	options := source.Options{
 		Addresses: o.Addresses, Timeout: o.SourceTimeout,
 		MaxResponseBytes: o.SourceMaxResponseBytes, MaxConnections: o.SourceMaxConnections,
 	}
+	if o.ScalerHost != "" {
+		options.ScalerHost = scalerhost.New(o.ScalerHost, o.ScalerHostTLSDir)
+	}
+	return options
 }
 
 func (f *Flags) addConnections(c *Connections) {
@@ -47,6 +55,8 @@ func (f *Flags) addConnections(c *Connections) {
 	f.DurationVar(&c.SourceTimeout, "source-timeout", source.DefaultTimeout, "timeout of a source read, unless the trigger sets its own")
 	f.Int64Var(&c.SourceMaxResponseBytes, "source-max-response-bytes", source.DefaultMaxResponseBytes, "maximum size of a response from an HTTP source")
 	f.IntVar(&c.SourceMaxConnections, "source-max-connections", source.DefaultMaxConnections, "maximum number of concurrent requests to one HTTP source")
+	f.StringVar(&c.ScalerHost, "scaler-host", "", "address (HOST:PORT) of the scaler host, which reads rabbitmq, kafka and other KEDA trigger types")
+	f.StringVar(&c.ScalerHostTLSDir, "scaler-host-tls-dir", "", "directory with tls.crt, tls.key and ca.crt for mutual TLS with --scaler-host")
 	f.StringSliceVar(&c.WatchNamespaces, "watch-namespace", nil, "watch only this namespace, which saves memory in large clusters; repeatable; defaults to all namespaces")
 }
 
@@ -58,6 +68,11 @@ func (f *Flags) checkConnections(o *Options) {
 		f.Problem("--source-max-response-bytes is %d; it must be positive", o.SourceMaxResponseBytes)
 	}
 	f.CheckCount("source-max-connections", o.SourceMaxConnections)
+	if (o.ScalerHost == "") != (o.ScalerHostTLSDir == "") {
+		f.Problem("--scaler-host is %q and --scaler-host-tls-dir is %q; both must be set, or neither", o.ScalerHost, o.ScalerHostTLSDir)
+	} else if o.ScalerHost != "" {
+		f.CheckAddress("scaler-host", o.ScalerHost)
+	}
 	o.WatchNamespaces = slices.Compact(slices.Sorted(slices.Values(o.WatchNamespaces)))
 	for _, namespace := range o.WatchNamespaces {
 		f.CheckNamespace("watch-namespace", namespace)

@@ -41,6 +41,9 @@ type Key struct {
 	Required bool
 	// Secret: the value never appears in a message.
 	Secret bool
+	// Overridable lets the metadata override a StabilizedMetric's Secret. Otherwise, a value
+	// in both is a problem.
+	Overridable bool
 	// Auth says whether a TriggerAuthentication can supply the value.
 	Auth AuthOrder
 	// Fields describe the entries of a Mapping, or of each Mapping in a List.

@@ -80,11 +80,11 @@ func takeSecret(values, secret map[string]string, known []metadata.Key) (both []
 			if !ok {
 				continue
 			}
-			if _, given := values[name]; given {
+			if own, given := values[name]; given && !k.Overridable {
 				both = append(both, name)
-				continue
+			} else if own == "" {
+				values[name] = value
 			}
-			values[name] = value
 		}
 	}
 	return both

@@ -96,7 +96,7 @@ func TestNameAndTarget(t *testing.T) {
 		{"broken target", jobs(values{"listLength": "x"}), "redis-jobs", 1000},
 		{"broken behavior", jobs(values{"behavior": "x"}), "redis-jobs-replicas", 1000},
 		{"no list", jobs(values{"listName": "-"}), "redis-", 5000},
-		{"unknown source", jobs(values{"source": "rabbitmq"}), "rabbitmq", 1000},
+		{"unknown source", jobs(values{"source": "zeromq"}), "zeromq", 1000},
 		{"nothing at all", values{}, "unknown", 1000},
 		{"not UTF-8", jobs(values{"listName": "a\xffb\nc"}), "redis-a-b-c", 5000},
 	}
@@ -191,7 +191,7 @@ func TestSourceSuggestions(t *testing.T) {
 		{"redisStreams", "did you mean redis-streams?"},
 		{"redis-cluster-stream", "did you mean redis-cluster-streams?"},
 		{"prometeus", "did you mean prometheus?"},
-		{"rabbitmq", ""},
+		{"zeromq", ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.source, func(t *testing.T) {

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -15,6 +16,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/source/internal/cron"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/driver"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/externalmetric"
+	"github.com/dashpot-project/dashpot/pkg/source/internal/hosted"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/httpsource"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/metricsapi"
 	"github.com/dashpot-project/dashpot/pkg/source/internal/podusage"
@@ -51,6 +53,8 @@ type Options struct {
 	Delegates Delegates
 	// ScaledObjects serves companion triggers. If nil, they parse but cannot be read.
 	ScaledObjects ScaledObjects
+	// ScalerHost serves KEDA's other trigger types, such as rabbitmq. If nil, they are invalid.
+	ScalerHost ScalerHost
 	// Endpoints lists the ready endpoints of a Service as URL hosts. If nil, triggers that set
 	// aggregateFromKubeServiceEndpoints are invalid.
 	Endpoints func(ctx context.Context, namespace, service, port string) ([]string, error)
@@ -81,6 +85,14 @@ type ScaledObjects interface {
 	ReadSibling(ctx context.Context, namespace, name, metric string) ([]resource.Quantity, error)
 }
 
+// ScalerHost runs KEDA's built-in scalers. Package scalerhost implements it.
+type ScalerHost interface {
+	// Read returns a trigger's value, target and activity. Its errors contain no credentials.
+	Read(ctx context.Context, namespace string, trigger map[string]string) (scaling.Outcome, error)
+	// Close is called when the Table closes.
+	Close()
+}
+
 // Table holds all trigger types and their connections. It is safe for concurrent use.
 type Table struct{ registry driver.Registry }
 
@@ -98,14 +110,16 @@ func New(o Options) *Table {
 	podusage.Register(&t.registry, config, o.Pods)
 	externalmetric.Register(&t.registry, config, o.Delegates)
 	companion.Register(&t.registry, config, o.ScaledObjects)
+	hosted.Register(&t.registry, config, o.ScalerHost)
 	return t
 }
 
 // Close closes all connections. Later reads fail.
 func (t *Table) Close() { t.registry.Close() }
 
-// Types lists the trigger types by their KEDA names.
-func (t *Table) Types() []string { return t.registry.Types() }
+// Types lists the trigger types that Dashpot reads itself, by their KEDA names. Keys and
+// Parse also accept those of the scaler host, which are too many to list in an error.
+func (t *Table) Types() []string { return slices.DeleteFunc(t.registry.Types(), hosted.Has) }
 
 // Keys describes the metadata of a trigger type. It returns nil for an unknown type.
 func (t *Table) Keys(triggerType string) []metadata.Key { return t.registry.Keys(triggerType) }

@@ -23,10 +23,10 @@ func newTable(tb testing.TB) *Table {
 
 func TestUnknownType(t *testing.T) {
 	table := newTable(t)
-	if table.Keys("rabbitmq") != nil {
+	if table.Keys("zeromq") != nil {
 		t.Error("keys of a type that does not exist")
 	}
-	if _, _, m := sourcetest.Parse(table, "rabbitmq", nil); m.Err() == nil {
+	if _, _, m := sourcetest.Parse(table, "zeromq", nil); m.Err() == nil {
 		t.Error("parsed a type that does not exist")
 	}
 	want := []string{"redis", "redis-streams", "redis-cluster", "redis-cluster-streams", "redis-sentinel", "redis-sentinel-streams", "bullmq", "sidekiq", "celery", "rq", "asynq", "prometheus", "metrics-api", "cron", "cpu", "memory", "external-metric", "scaledobject"}
