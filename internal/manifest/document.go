@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -98,11 +99,9 @@ func (d *document) parse() (err error) {
 		return err
 	}
 	d.edited = d.collect(d.original)
-	for _, o := range d.objects {
-		// Other kinds, such as a ConfigMap, may hold templates as data.
-		if o.IsAutoscaler() && strings.Contains(text, "{{") {
-			return d.templateError(helmAction)
-		}
+	// Other kinds, such as a ConfigMap, may hold templates as data.
+	if slices.ContainsFunc(d.objects, (*Object).IsAutoscaler) && strings.Contains(text, "{{") {
+		return d.templateError(helmAction)
 	}
 	return nil
 }
