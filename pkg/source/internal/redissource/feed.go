@@ -82,8 +82,12 @@ func (f *feed) run(ctx context.Context, node *redis.Options) time.Duration {
 	defer func() { _ = conn.Close() }()
 	f.conn = conn
 	go f.receive()
-	if !f.succeed(handshake(node)...) { // some proxies refuse by disconnecting
-		return refusedPause
+	began := time.Now()
+	if !f.succeed(handshake(node)...) {
+		if time.Since(began) >= f.timeout {
+			return reconnectPause
+		}
+		return refusedPause // an error reply, or a proxy that disconnects
 	}
 	f.ready.Store(true)
 	f.serve()

@@ -90,6 +90,9 @@ func TestTrackingReportsAHungServer(t *testing.T) {
 	server.Suspend()
 	defer server.Resume()
 	waitUntil(t, "the heartbeat to fail", changed.Load)
+	if pause := newFeed(50*time.Millisecond, nil).run(t.Context(), admin(t, server.Addr()).Options()); pause != reconnectPause {
+		t.Errorf("a handshake timeout pauses tracking for %v, want %v", pause, reconnectPause)
+	}
 }
 
 func TestRefusedTrackingLeavesReadsWorking(t *testing.T) {
