@@ -83,10 +83,14 @@ func (b Basis) trace(i int) TriggerTrace {
 	return trace
 }
 
-// usable returns a trigger's cached value, and whether a decision may use it.
-func (b Basis) usable(i int) (Reading, bool) {
-	r, ok := b.Policy.cached(b.Readings, i, b.Spec)
-	return r, ok && r.Known && (b.Lasting || !r.Failed()) && b.Clock-r.At <= b.Policy.MaxReadingAge()
+// usable returns a trigger's cached value, and whether a decision may use it. It returns a
+// pointer because copies are a measurable part of a step.
+func (b Basis) usable(i int) (*Reading, bool) {
+	if i >= len(b.Readings) || !b.Readings[i].matches(b.Policy.Triggers[i], b.Spec) {
+		return nil, false
+	}
+	r := &b.Readings[i]
+	return r, r.Known && (b.Lasting || r.Error == "") && b.Clock-r.At <= b.Policy.MaxReadingAge()
 }
 
 // recommended returns a trigger's desired replicas for a usable value.

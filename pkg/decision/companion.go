@@ -127,8 +127,8 @@ func (s *Stepper) accompanyIdle() {
 func (s *Stepper) accompanyRunning() {
 	err := s.recommend()
 	r, usable := s.Decision.Basis.usable(0)
-	if s.obs.Siblings.Activity == 0 {
-		s.companionActivity(usable && r.Activity == ReportedActive, r.At)
+	if s.obs.Siblings.Activity == 0 && usable {
+		s.companionActivity(r.Activity == ReportedActive, r.At)
 	} else {
 		s.companionActivity(s.obs.Siblings.Activity == ReportedActive, s.now)
 	}

@@ -170,7 +170,7 @@ func (p *Policy) tolerance(mode Mode, hpa HPA) algorithm.Tolerance {
 }
 
 // reading returns a trigger's usable cached value, or the fallback if that is due.
-func (s *Stepper) reading(trigger int) (r Reading, ok bool, fallback *Fallback) {
+func (s *Stepper) reading(trigger int) (r *Reading, ok bool, fallback *Fallback) {
 	if fallback = s.dueFallback(trigger); fallback == nil {
 		r, ok = s.Decision.Basis.usable(trigger)
 	}
