@@ -95,7 +95,8 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 		"--service-account-key-file=" + c.pki("service-accounts.key"),
 		"--service-account-signing-key-file=" + c.pki("service-accounts.key"),
 		"--service-account-issuer=https://kubernetes.default.svc",
-		"--service-cluster-ip-range=10.0.0.0/24",
+		// The API server dials the cluster IP of an APIService, which must stay on this machine.
+		"--service-cluster-ip-range=127.1.0.0/24",
 		"--authorization-mode=RBAC",
 		"--disable-admission-plugins=ServiceAccount",
 		// Aggregation, through which servers of external metrics are reached.
