@@ -60,7 +60,7 @@ func TestMain(m *testing.M) {
 func startScalers(ctx context.Context, dir, state string) (err error) {
 	env.scalers, err = env.cluster.StartScalers(ctx, filepath.Join(dir, "scaler"), 2, func(_ int, grpcAddr, httpAddr string) []string {
 		return []string{
-			"--grpc-address=" + grpcAddr, "--http-address=" + httpAddr, "--redis-url=" + state,
+			"--grpc-address=" + grpcAddr, "--http-address=" + httpAddr, "--redis-url=" + state, scenario.RedisTimeout,
 			"--kubeconfig=" + env.cluster.Kubeconfig(), "--observe=on",
 		}
 	})
@@ -95,7 +95,7 @@ func startAdapters(ctx context.Context, dir, state string) (err error) {
 	}
 	env.adapters, err = env.cluster.StartAdapters(ctx, cluster.AdapterOptions{
 		Program: filepath.Join(dir, "adapter"), Replicas: 2, CRDs: crds,
-		Args: []string{"--redis-url=" + state, "--delegates-file=" + file},
+		Args: []string{"--redis-url=" + state, scenario.RedisTimeout, "--delegates-file=" + file},
 	})
 	return err
 }

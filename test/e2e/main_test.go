@@ -60,7 +60,7 @@ func startPair(ctx context.Context) (*pair, error) {
 	p := &pair{state: state}
 	p.Scalers, err = env.cluster.StartScalers(ctx, env.scaler, 2, func(_ int, grpcAddr, httpAddr string) []string {
 		return []string{
-			"--grpc-address=" + grpcAddr, "--http-address=" + httpAddr, "--redis-url=" + state.URL(),
+			"--grpc-address=" + grpcAddr, "--http-address=" + httpAddr, "--redis-url=" + state.URL(), scenario.RedisTimeout,
 			"--kubeconfig=" + env.cluster.Kubeconfig(), "--observe=on",
 		}
 	})

@@ -40,7 +40,7 @@ func newTLSPair(t *testing.T, server certtest.Pair, clients []byte) *tlsPair {
 	var err error
 	p.Scalers, err = env.cluster.StartScalers(t.Context(), env.scaler, 2, func(_ int, grpcAddr, httpAddr string) []string {
 		return []string{
-			"--grpc-address=" + grpcAddr, "--http-address=" + httpAddr, "--redis-url=" + p.state.URL(),
+			"--grpc-address=" + grpcAddr, "--http-address=" + httpAddr, "--redis-url=" + p.state.URL(), scenario.RedisTimeout,
 			"--kubeconfig=" + env.cluster.Kubeconfig(), "--observe=on", "--http-tls",
 			"--tls-cert=" + p.secret.Path("tls.crt"), "--tls-key=" + p.secret.Path("tls.key"), "--tls-client-ca=" + p.secret.Path("ca.crt"),
 		}

@@ -47,7 +47,7 @@ func TestMain(m *testing.M) {
 		}
 		defer env.usage.Close()
 		env.adapters, err = c.StartAdapters(ctx, cluster.AdapterOptions{
-			Program: env.program, Replicas: 2, CRDs: crds, Args: []string{"--redis-url=" + state.URL()},
+			Program: env.program, Replicas: 2, CRDs: crds, Args: []string{"--redis-url=" + state.URL(), scenario.RedisTimeout},
 		})
 		if err != nil {
 			return 0, fmt.Errorf("start two adapters: %w", err)

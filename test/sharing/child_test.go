@@ -74,7 +74,8 @@ func (w *witness) tell(e event) {
 // child is one scaler process: the real parts, with a witness at the store, the source
 // and the answer. Its first line is its address; it ends with its standard input.
 func child(url string) error {
-	store, err := redisstore.Open(url, redisstore.Options{Instance: "sharing"})
+	// After a timeout a process decides from local state, which the check cannot see.
+	store, err := redisstore.Open(url, redisstore.Options{Instance: "sharing", Timeout: time.Minute, ConnectTimeout: time.Minute})
 	if err != nil {
 		return err
 	}

@@ -39,6 +39,7 @@ const (
 // process is a scaler process and what it has told so far.
 type process struct {
 	client pb.ExternalScalerClient
+	stop   func() // ends the process and waits for its last event
 	mu     sync.Mutex
 	events []event
 }
@@ -63,7 +64,8 @@ func startProcess(t *testing.T, redisURL string) *process {
 	addr := make(chan string, 1)
 	done := make(chan struct{})
 	go func() { defer close(done); p.listen(t, stdout, addr) }()
-	t.Cleanup(func() { _ = stdin.Close(); <-done; _ = cmd.Wait() })
+	p.stop = sync.OnceFunc(func() { _ = stdin.Close(); <-done; _ = cmd.Wait() })
+	t.Cleanup(p.stop)
 	conn, err := grpc.NewClient(<-addr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
@@ -195,6 +197,9 @@ func TestTwoProcessesShareOneRecord(t *testing.T) {
 	wg.Go(func() { healthy = load(ctx, t, processes, object("a", jobs.Addr()), parsed.Metric) })
 	wg.Go(func() { stuck = load(ctx, t, processes, object("hung", hung.Addr()), parsed.Metric) })
 	wg.Wait()
+	for _, p := range processes {
+		p.stop()
+	}
 	checkReads(t, processes, jobs.Addr(), int(time.Since(start)/interval)+1)
 	checkAnswers(t, healthy, records(t, processes), parsed)
 	// Callers share the reads of a hung source too, and its workload keeps its replicas.

@@ -11,6 +11,9 @@ import (
 // Timeout ends a wait that will never succeed. It is far above what a loaded machine needs.
 const Timeout = 2 * time.Minute
 
+// RedisTimeout is a flag that keeps a loaded machine from looking like a Redis outage.
+const RedisTimeout = "--redis-timeout=500ms"
+
 // Eventually repeats a check until it returns nil, and fails the test after [Timeout].
 func Eventually(t *testing.T, check func() error) {
 	t.Helper()
