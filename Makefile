@@ -12,7 +12,7 @@ export GOGC = 400
 QUICK := '-gcflags=all=-l -dwarf=false' -gcflags=std=
 
 TOOLS := $(CURDIR)/bin/tools
-MODULES := . test/conformance test/chart test/chart/crds tools/lint tools/release
+MODULES := . test/conformance test/chart test/chart/crds test/jobs/testdata/asynq tools/lint tools/release
 LINT := $(TOOLS)/golangci-lint run --build-tags e2e,bench
 
 FUZZTIME ?= 60s
@@ -118,6 +118,14 @@ test-redis-compat: $(REDIS_SERVERS) ## Test on Redis 6.2 and Valkey (needs micro
 	for server in $(abspath $^); do \
 		$$server --version && DASHPOT_REDIS_SERVER=$$server $(GO) test -count 1 ./pkg/store/redisstore ./pkg/source/... || exit; \
 	done
+
+JOB_PACKAGES := ruby ruby-sidekiq python3-celery python3-redis python3-rq
+test-jobs: ## Test the job queue sources with the real libraries (installs them with apt-get and npm)
+	packages="$(JOB_PACKAGES) $$(command -v npm >/dev/null || echo npm)"; sudo=$$([ $$(id -u) = 0 ] || echo sudo); \
+	dpkg -s $$packages >/dev/null 2>&1 || { $$sudo apt-get update && $$sudo apt-get install -y --no-install-recommends $$packages; }
+	mkdir -p bin/jobs && cp test/jobs/testdata/package.json bin/jobs
+	cd bin/jobs && npm install --ignore-scripts --omit=optional --no-audit --no-fund
+	NODE_PATH=$(CURDIR)/bin/jobs/node_modules $(E2E) ./test/jobs $(ARGS)
 
 conformance: ## Run the full comparison with the HPA controller and check its coverage
 	cd test/conformance && $(GO) test $(QUICK) -v -count 1 -timeout 90m . -calculations $(CALCULATIONS) -reconciles $(RECONCILES) -encode $(ENCODE)
