@@ -68,6 +68,8 @@ spec:
   - type: external
     authenticationRef: {name: queue}
     metadata: {scalerAddress: %[3]q, source: redis, listName: auth}
+  - type: external # uses the permission on external metrics
+    metadata: {scalerAddress: %[3]q, source: scaledobject, shadow: "true"}
 `
 
 // testTriggerAuthentication activates each kind of workload from a queue whose address is

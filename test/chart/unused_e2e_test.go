@@ -38,7 +38,7 @@ func (r right) covers(q cluster.Request) bool {
 	_, subresource, _ := strings.Cut(q.Resource, "/")
 	return q.Allowed && (q.Verb == r.verb || q.Verb == "watch" && r.verb == "list") &&
 		(r.group == "*" || r.group == q.Group) &&
-		(r.resource == q.Resource || r.resource == "*/"+subresource) &&
+		(r.resource == q.Resource || r.resource == "*/"+subresource || r.resource == "*" && r.group == "external.metrics.k8s.io") &&
 		(len(r.names) == 0 || slices.Contains(r.names, q.Name)) &&
 		(r.namespace == "" || r.namespace == q.Namespace)
 }
