@@ -5,6 +5,7 @@ package e2e
 import (
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -102,12 +103,8 @@ func testExamplesApply(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no examples: %v", err)
 	}
-	for _, file := range files {
-		if strings.HasPrefix(filepath.Base(filepath.Dir(file)), "native-") {
-			continue
-		}
-		if err := env.cluster.Validate(t.Context(), file); err != nil {
-			t.Error(err)
-		}
+	files = slices.DeleteFunc(files, func(file string) bool { return strings.Contains(file, "/native-") })
+	if err := env.cluster.Validate(t.Context(), files...); err != nil {
+		t.Error(err)
 	}
 }

@@ -22,10 +22,8 @@ func testExamplesApply(t *testing.T) {
 	if err != nil || len(directories) == 0 {
 		t.Fatalf("no examples: %v", err)
 	}
-	for _, directory := range directories {
-		if err := env.cluster.Validate(t.Context(), directory); err != nil {
-			t.Error(err)
-		}
+	if err := env.cluster.Validate(t.Context(), directories...); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -92,12 +92,12 @@ func (c *Cluster) clientFor(namespace string, object *unstructured.Unstructured)
 	return resource.Namespace(object.GetNamespace()), nil
 }
 
-// Validate has the API server check the manifests in a file or directory without storing them.
-func (c *Cluster) Validate(ctx context.Context, path string) error {
+// Validate has the API server check the manifests in files or directories without storing them.
+func (c *Cluster) Validate(ctx context.Context, paths ...string) error {
 	out, err := exec.CommandContext(ctx, c.Kubectl(), "--kubeconfig="+c.Kubeconfig(), "--cache-dir="+c.dir,
-		"apply", "--server-side", "--dry-run=server", "--filename="+path).CombinedOutput()
+		"apply", "--server-side", "--dry-run=server", "--filename="+strings.Join(paths, ",")).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("validate %s: %w\n%s", path, err, out)
+		return fmt.Errorf("validate manifests: %w\n%s", err, out)
 	}
 	return nil
 }

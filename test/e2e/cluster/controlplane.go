@@ -97,6 +97,7 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 		"--service-account-issuer=https://kubernetes.default.svc",
 		// The API server dials the cluster IP of an APIService, which must stay on this machine.
 		"--service-cluster-ip-range=127.1.0.0/24",
+		"--enable-priority-and-fairness=false", // saves CPU
 		"--authorization-mode=RBAC",
 		"--disable-admission-plugins=ServiceAccount",
 		// Aggregation, through which servers of external metrics are reached.

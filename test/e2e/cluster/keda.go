@@ -21,7 +21,8 @@ func (c *Cluster) startKeda(ctx context.Context) error {
 	}
 	env := []string{
 		"KUBECONFIG=" + c.Kubeconfig(),
-		"WATCH_NAMESPACE=", // has to be there; empty is all namespaces
+		"WATCH_NAMESPACE=",                         // has to be there; empty is all namespaces
+		"KEDA_SCALEDOBJECT_CTRL_MAX_RECONCILES=20", // invalid objects must not delay other scenarios
 		"POD_NAMESPACE=" + kedaNamespace, "KEDA_CLUSTER_OBJECT_NAMESPACE=" + kedaNamespace,
 	}
 	grpc := local(c.ports.operatorGRPC)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -18,14 +19,16 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster"
 )
 
-// Together runs scenarios side by side: they mostly wait.
+// Together runs scenarios in parallel. They mostly wait, but setting one up takes CPU, so
+// they start a second apart.
 func Together(t *testing.T, scenarios map[string]func(*testing.T)) {
 	t.Helper()
 	t.Run("scenarios", func(t *testing.T) {
-		for name, scenario := range scenarios {
+		for i, name := range slices.Sorted(maps.Keys(scenarios)) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				scenario(t)
+				time.Sleep(time.Duration(i) * time.Second)
+				scenarios[name](t)
 			})
 		}
 	})
