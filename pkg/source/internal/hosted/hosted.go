@@ -4,6 +4,8 @@ package hosted
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -61,7 +63,16 @@ func (r reader) read(ctx context.Context, queries []query) ([]scaling.Outcome, e
 	defer cancel()
 	outcome, err := r.host.Read(ctx, q.namespace, q.request)
 	if err != nil {
-		return nil, failure.Stable(err)
+		return nil, withAdvice(failure.Stable(err), q.namespace)
 	}
 	return slices.Repeat([]scaling.Outcome{outcome}, len(queries)), nil
+}
+
+var shortName = regexp.MustCompile(`\blookup ([\w-]+): `)
+
+func withAdvice(err error, namespace string) error {
+	if match := shortName.FindStringSubmatch(err.Error()); match != nil {
+		return fmt.Errorf("%w; short names resolve in Dashpot's namespace, so use %s.%s", err, match[1], namespace)
+	}
+	return err
 }

@@ -1,6 +1,7 @@
 package hosted
 
 import (
+	"errors"
 	"maps"
 	"strings"
 	"testing"
@@ -76,6 +77,14 @@ func TestEditsKeepStateUnlessTheQueueChanges(t *testing.T) {
 		if (after.Query.String() == before.Query.String()) != c.sameState || (after.ReadingID() == before.ReadingID()) != c.sameValue ||
 			after.Query.Server() == before.Query.Server() {
 			t.Errorf("%v: %s became %s", c.edit, before.ReadingID(), after.ReadingID())
+		}
+	}
+}
+
+func TestShortHostNameGetsAdvice(t *testing.T) {
+	for host, want := range map[string]bool{"mq": true, "mq.other": false} {
+		if err := withAdvice(errors.New("lookup "+host+": no such host"), "shop"); strings.Contains(err.Error(), "use mq.shop") != want {
+			t.Error(err)
 		}
 	}
 }
