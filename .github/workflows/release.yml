@@ -6,6 +6,7 @@ on:
 permissions:
   contents: read
 env:
+  SCALER_HOST: "1"
   REGISTRY: ghcr.io/${{ github.repository_owner }}
 jobs:
   ci:
@@ -34,7 +35,7 @@ jobs:
   publish:
     needs: [ci, metadata, vulnerabilities]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     permissions:
       contents: write # the release
       packages: write # images and the chart
@@ -60,7 +61,7 @@ jobs:
       run: |
         crane() { go tool -modfile=tools/release/go.mod crane "$@"; }
         echo "$TOKEN" | crane auth login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-        for program in scaler adapter; do
+        for program in scaler adapter scalerhost; do
           built=$(grep "/$program " bin/images.txt)
           published=$(crane digest "$REGISTRY/$program:${GITHUB_REF_NAME#v}") || continue # nothing of that name
           if [ "$published" != "${built##* }" ]; then
@@ -82,7 +83,7 @@ jobs:
       run: |
         crane() { go tool -modfile=tools/release/go.mod crane "$@"; }
         echo "$TOKEN" | crane auth login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-        for program in scaler adapter; do
+        for program in scaler adapter scalerhost; do
           reference=$(crane push "bin/image/$program" "$REGISTRY/$program:${GITHUB_REF_NAME#v}")
           echo "$program=${reference#*@}" >>"$GITHUB_OUTPUT"
           echo "* \`$reference\`" >>bin/images.md
@@ -97,6 +98,11 @@ jobs:
       with:
         subject-name: ${{ env.REGISTRY }}/adapter
         subject-digest: ${{ steps.push.outputs.adapter }}
+    - name: Attest the scaler host
+      uses: actions/attest-build-provenance@v2
+      with:
+        subject-name: ${{ env.REGISTRY }}/scalerhost
+        subject-digest: ${{ steps.push.outputs.scalerhost }}
     - name: Push the chart
       env:
         TOKEN: ${{ github.token }}

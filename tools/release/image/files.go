@@ -25,9 +25,9 @@ type file struct {
 	content []byte
 }
 
-// baseFiles are what both images begin with: authorities, who there is, the licences, and
+// baseFiles are what all images begin with: authorities, who there is, the licences, and
 // nothing that runs. Time zones are in the programs.
-func baseFiles(root string) ([]file, error) {
+func baseFiles(root string, p program) ([]file, error) {
 	files := []file{
 		{name: "etc/", mode: 0o755},
 		{name: "etc/group", mode: 0o644, content: []byte("root:x:0:\nnonroot:x:" + user + ":\n")},
@@ -37,12 +37,12 @@ func baseFiles(root string) ([]file, error) {
 		{name: "etc/ssl/certs/ca-certificates.crt", mode: 0o644, content: authorities()},
 		{name: "licenses/", mode: 0o755},
 	}
-	for _, name := range []string{"LICENSE", "THIRD_PARTY_LICENSES.md"} {
+	for _, name := range []string{"LICENSE", path.Join(p.licenses, "THIRD_PARTY_LICENSES.md")} {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		if err != nil {
 			return nil, fmt.Errorf("read a licence: %w", err)
 		}
-		files = append(files, file{name: path.Join("licenses", name), mode: 0o644, content: text})
+		files = append(files, file{name: path.Join("licenses", path.Base(name)), mode: 0o644, content: text})
 	}
 	return files, nil
 }

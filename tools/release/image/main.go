@@ -19,7 +19,7 @@ import (
 
 type options struct {
 	source, out, platforms string
-	push                   bool
+	push, scalerHost       bool
 	registry, tag          string
 }
 
@@ -31,6 +31,7 @@ func main() {
 	flag.BoolVar(&o.push, "push", false, "push the images to -registry and print the Helm values")
 	flag.StringVar(&o.registry, "registry", "", "registry host and optional path, such as ghcr.io/my-team")
 	flag.StringVar(&o.tag, "tag", "", "tag to push (default: the commit)")
+	flag.BoolVar(&o.scalerHost, "scaler-host", false, "also build the scaler host; run ./licenses -scaler-host first")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := run(ctx, o, os.Stdout, os.Stderr)
@@ -53,12 +54,16 @@ func run(ctx context.Context, o options, stdout, stderr io.Writer) error {
 		return fmt.Errorf("find the checkout: %w", err)
 	}
 	out := cmp.Or(o.out, filepath.Join(root, "bin", "image"))
-	base, err := baseFiles(root)
-	if err != nil {
-		return err
+	selected := programs()
+	if o.scalerHost {
+		selected = append(selected, scalerHost)
 	}
 	var values []byte
-	for _, p := range programs() {
+	for _, p := range selected {
+		base, err := baseFiles(root, p)
+		if err != nil {
+			return err
+		}
 		if o.push {
 			fmt.Fprintf(stderr, "Building and pushing the %s image for %s\n", p.name, o.platforms)
 		}
@@ -75,7 +80,7 @@ func run(ctx context.Context, o options, stdout, stderr io.Writer) error {
 			fmt.Fprintln(stdout, dir, builds[0].version, digest)
 			continue
 		}
-		pushed, err := push(ctx, o.registry, p.name, cmp.Or(o.tag, builds[0].tag()), index)
+		pushed, err := push(ctx, o.registry, p, cmp.Or(o.tag, builds[0].tag()), index)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"debug/buildinfo"
 	"errors"
@@ -18,6 +19,8 @@ type program struct {
 	name, description string
 	// ports are those that it serves without being told otherwise.
 	ports []string
+	// dir, licenses and chartKey default to cmd/NAME, the checkout's root and NAME.
+	dir, licenses, chartKey string
 }
 
 func programs() []program {
@@ -25,6 +28,12 @@ func programs() []program {
 		{name: "scaler", description: "Dashpot's external scaler for KEDA", ports: []string{"8080/tcp", "9090/tcp"}},
 		{name: "adapter", description: "Dashpot's external metrics adapter for HPAs", ports: []string{"6443/tcp", "8080/tcp"}},
 	}
+}
+
+// scalerHost is built only on request, because KEDA's scalers take long to compile.
+var scalerHost = program{
+	name: "scalerhost", description: "KEDA's scalers, hosted for Dashpot", ports: []string{"9091/tcp"},
+	dir: "scalerhost", licenses: "bin/licenses", chartKey: "scalerHost",
 }
 
 // build is a program for one platform, with what the go command has stamped into it.
@@ -59,7 +68,7 @@ func compileAll(ctx context.Context, root string, p program, platforms []string,
 			return nil, fmt.Errorf("-platforms has %q; each must be linux/ and an architecture, such as linux/amd64", platform)
 		}
 		file := filepath.Join(dir, fmt.Sprint(i))
-		if err := compile(ctx, root, p.name, system, arch, file, stderr); err != nil {
+		if err := compile(ctx, filepath.Join(root, cmp.Or(p.dir, "cmd/"+p.name)), system, arch, file, stderr); err != nil {
 			return nil, fmt.Errorf("compile %s for %s: %w", p.name, platform, err)
 		}
 		b, err := stamped(file)
@@ -75,9 +84,9 @@ func compileAll(ctx context.Context, root string, p program, platforms []string,
 // compile runs the go command with the flags of the Dockerfile. The version is the go
 // command's own, from the tag or the commit. What the environment could change of the
 // result is set here.
-func compile(ctx context.Context, root, name, system, arch, out string, stderr io.Writer) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w", "-o", out, "./cmd/"+name) //nolint:gosec // name is of programs
-	cmd.Dir, cmd.Stdout, cmd.Stderr = root, stderr, stderr
+func compile(ctx context.Context, dir, system, arch, out string, stderr io.Writer) error {
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w", "-o", out) //nolint:gosec // out is a temporary file
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, stderr, stderr
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+arch,
 		"GOAMD64=v1", "GOARM64=v8.0", "GOFLAGS=", "GOEXPERIMENT=", "GOFIPS140=off", "GOWORK=off")
 	return cmd.Run()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,8 +33,8 @@ func reference(registry, program, tag string) (name.Tag, error) {
 
 // push uploads an image and returns its Helm values. They include the digest, because a node
 // does not pull a tag that it already has.
-func push(ctx context.Context, registry, program, tag string, index v1.ImageIndex) (string, error) {
-	ref, err := reference(registry, program, tag)
+func push(ctx context.Context, registry string, p program, tag string, index v1.ImageIndex) (string, error) {
+	ref, err := reference(registry, p.name, tag)
 	if err != nil {
 		return "", err
 	}
@@ -44,5 +45,5 @@ func push(ctx context.Context, registry, program, tag string, index v1.ImageInde
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s:\n  image:\n    repository: %q\n    tag: \"%s@%s\"\n", program, ref.Context(), tag, digest), nil
+	return fmt.Sprintf("%s:\n  image:\n    repository: %q\n    tag: \"%s@%s\"\n", cmp.Or(p.chartKey, p.name), ref.Context(), tag, digest), nil
 }

@@ -24,7 +24,7 @@ func TestHelmValuesNameThePushedImage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	values, err := push(t.Context(), host+"/team/", "scaler", "123", index)
+	values, err := push(t.Context(), host+"/team/", programs()[0], "123", index)
 	if err != nil {
 		t.Fatal(err)
 	}

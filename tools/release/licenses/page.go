@@ -81,6 +81,8 @@ func kindOf(text string) (string, error) {
 		{"ISC", "permission to use, copy, modify, and/or distribute this software", ""},
 		{"MIT", "permission is hereby granted, free of charge", ""},
 		{"MPL-2.0", "mozilla public license version 2.0", ""},
+		{"MPL-2.0", "mozilla public license, version 2.0", "mozilla public license version 2.0"},
+		{"CC0-1.0", "cc0 1.0 universal", ""},
 	} {
 		if strings.Contains(words, k.has) && (k.hasNot == "" || !strings.Contains(words, k.hasNot)) {
 			kinds = append(kinds, k.name)
