@@ -12,11 +12,14 @@ export GOGC = 400
 QUICK := '-gcflags=all=-l -dwarf=false' -gcflags=std=
 
 TOOLS := $(CURDIR)/bin/tools
-MODULES := . test/conformance test/chart test/chart/crds test/jobs/testdata/asynq tools/lint tools/release
+MODULES := . scalerhost test/brokers test/conformance test/chart test/chart/crds test/jobs/testdata/asynq tools/lint tools/release
 LINT := $(TOOLS)/golangci-lint run --build-tags e2e,bench
 
 FUZZTIME ?= 60s
 BENCH ?= .
+# Set to 1 to include the scaler host in image, image-push, sbom and vuln.
+SCALER_HOST ?=
+IMAGE = $(if $(SCALER_HOST),$(GO) run ./licenses -scaler-host &&) $(GO) run ./image $(if $(SCALER_HOST),-scaler-host)
 SUITES ?= e2e native quickstart coexistence sharing image
 # Includes the first build of the control plane.
 E2E_TIMEOUT ?= 90m
@@ -54,10 +57,10 @@ cluster: ## Run a local control plane with KEDA, Redis and Dashpot until Ctrl-C
 	@bin/cluster $(ARGS)
 
 image: ## Build the linux/amd64 and linux/arm64 images into bin/image
-	@cd tools/release && $(GO) run ./image
+	@cd tools/release && $(IMAGE)
 
-image-push: ## Build both images, push them to REGISTRY and print the Helm values
-	@cd tools/release && $(GO) run ./image -push -registry '$(REGISTRY)' -tag '$(TAG)' -platforms '$(or $(PLATFORMS),linux/$(shell $(GO) env GOARCH))'
+image-push: ## Build the images, push them to REGISTRY and print the Helm values
+	@cd tools/release && $(IMAGE) -push -registry '$(REGISTRY)' -tag '$(TAG)' -platforms '$(or $(PLATFORMS),linux/$(shell $(GO) env GOARCH))'
 
 ##@ Edit
 
@@ -113,6 +116,14 @@ e2e-compat: ## Run the main scenarios on Kubernetes 1.30 with KEDA 2.16 (needs m
 
 image-test: ## Check reproducible builds for all platforms, and the Dockerfile
 	$(E2E) ./test/image -full
+
+test-brokers: ## Test the scaler host on RabbitMQ, PostgreSQL, NATS, kfake and goaws
+	cd scalerhost && $(GO) test $(QUICK) ./internal/host
+	cd test/brokers && $(GO) test -count 1 -timeout $(E2E_TIMEOUT) . $(ARGS)
+
+lint-brokers: $(TOOLS)/golangci-lint ## Lint the scaler host and its tests, which compiles KEDA
+	cd scalerhost && GOFLAGS="$$GOFLAGS $(QUICK)" $(LINT)
+	cd test/brokers && $(LINT)
 
 test-redis-compat: $(REDIS_SERVERS) ## Test on Redis 6.2 and Valkey (needs micromamba or REDIS_SERVERS)
 	for server in $(abspath $^); do \
@@ -173,11 +184,13 @@ sbom: $(TOOLS)/cyclonedx-gomod ## Write an SBOM for each program into bin/sbom
 	for program in scaler adapter; do \
 		$< app -json -licenses -std -main cmd/$$program -output bin/sbom/$$program.cdx.json . || exit; \
 	done
+	$(if $(SCALER_HOST),$< app -json -licenses -std -output bin/sbom/scalerhost.cdx.json scalerhost)
 
 licenses: ## Update THIRD_PARTY_LICENSES.md
 	cd tools/release && $(GO) run ./licenses
 
 vuln: $(TOOLS)/govulncheck ## Check the programs against the Go vulnerability database
+	$(if $(SCALER_HOST),$< -C scalerhost -db $(VULNDB) .)
 	$< -db $(VULNDB) ./cmd/scaler ./cmd/adapter
 
 # `go tool` ignores build flags, so the tools are built from the go.mod that pins them.

@@ -207,6 +207,53 @@ adapter:
   # -- Additional volume mounts.
   extraVolumeMounts: []
 
+scalerHost:
+  # -- Deploy the [scaler host](../../docs/reference/triggers/hosted.md), which adds RabbitMQ, Kafka, SQS and other KEDA trigger types.
+  enabled: false
+  # -- Allowed trigger types. The defaults are the tested ones.
+  types: [rabbitmq, postgresql, nats-jetstream, kafka, aws-sqs-queue]
+  # -- Let triggers in every namespace use the scaler host's cloud identity.
+  ambientIdentity: false
+  # -- Number of pods.
+  replicaCount: 2
+  # -- Maximum open scalers per pod. Raise the memory limit with it.
+  maxScalers: 1000
+  image:
+    # -- Image repository.
+    repository: ghcr.io/dashpot-project/scalerhost
+    # -- Image tag. Defaults to the chart's appVersion.
+    tag: ""
+    # -- Image pull policy.
+    pullPolicy: IfNotPresent
+  # -- Resource requests and limits.
+  resources: {requests: {cpu: 50m, memory: 128Mi}, limits: {memory: 1Gi}}
+  tls:
+    # -- Secret with `tls.crt`, `tls.key` and a dedicated `ca.crt`, valid for client and server use as `FULLNAME-scaler-host.NAMESPACE.svc`. If empty, Helm or cert-manager generates one.
+    existingSecret: ""
+  networkPolicy:
+    # -- Restrict the scaler host's ingress and egress.
+    enabled: true
+    # -- Egress rules, in addition to DNS. Empty allows everything but link-local and cloud metadata addresses, or everything with `ambientIdentity`.
+    egress: []
+  # -- ServiceAccount annotations, to bind a cloud identity.
+  serviceAccountAnnotations: {}
+  # -- Additional pod labels.
+  podLabels: {}
+  # -- Pod annotations.
+  podAnnotations: {}
+  # -- Node selector.
+  nodeSelector: {}
+  # -- Tolerations.
+  tolerations: []
+  # -- Affinity.
+  affinity: {}
+  # -- Priority class.
+  priorityClassName: ""
+  # -- Additional flags.
+  extraArgs: []
+  # -- Additional environment variables.
+  extraEnv: []
+
 # The adapter's serving certificate. By default Helm generates one that is valid for ten
 # years and reuses it on upgrade.
 certificates:

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/dashpot-project/dashpot/pkg/policy"
+	"github.com/dashpot-project/dashpot/pkg/scalerhost"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 	"github.com/dashpot-project/dashpot/pkg/source"
 )
@@ -67,7 +68,7 @@ type installation struct {
 func (installation) Names() []string { return []string{"keda"} }
 
 func TestExamplesParseWithoutWarnings(t *testing.T) {
-	sources := source.New(source.Options{Pods: installation{}, Delegates: installation{}})
+	sources := source.New(source.Options{Pods: installation{}, Delegates: installation{}, ScalerHost: scalerhost.New("127.0.0.1:0", t.TempDir())})
 	defer sources.Close()
 	parser := policy.Parser{Sources: sources}
 	inPages, inExamples := 0, 0

@@ -87,6 +87,10 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- with $tls.serverName }}
 - {{ printf "--redis-tls-server-name=%s" . | quote }}
 {{- end }}
+{{- if (.Values.scalerHost).enabled }}
+- --scaler-host={{ include "dashpot.scalerHostDNSName" . }}:9091
+- --scaler-host-tls-dir=/etc/dashpot/scaler-host
+{{- end }}
 {{- with (.Values.sources).timeout }}
 - --source-timeout={{ . }}
 {{- end }}

@@ -31,6 +31,11 @@ spec:
   {{- end }}
   {{- with $.Values.networkPolicy.egress }}
   egress: {{- toYaml . | nindent 2 }}
+  {{- if ($.Values.scalerHost).enabled }}
+  - to:
+    - podSelector:
+        matchLabels: {{- include "dashpot.selector" (list $ "scaler-host") | nindent 10 }}
+  {{- end }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -110,6 +110,9 @@ spec:
         resources: {{- toYaml . | nindent 10 }}
         {{- end }}
         volumeMounts:
+        {{- if (.Values.scalerHost).enabled }}
+        - {name: dashpot-scaler-host, mountPath: /etc/dashpot/scaler-host, readOnly: true}
+        {{- end }}
         {{- if (.Values.redis.tls).existingSecret }}
         - {name: dashpot-redis-tls, mountPath: /etc/dashpot/redis-tls, readOnly: true}
         {{- end }}
@@ -121,6 +124,10 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       volumes:
+      {{- if (.Values.scalerHost).enabled }}
+      - name: dashpot-scaler-host
+        secret: {secretName: {{ include "dashpot.scalerHostSecret" . | quote }}}
+      {{- end }}
       {{- with (.Values.redis.tls).existingSecret }}
       - name: dashpot-redis-tls
         secret: {secretName: {{ . | quote }}}

@@ -94,8 +94,11 @@ spec:
         {{- with .Values.scaler.resources }}
         resources: {{- toYaml . | nindent 10 }}
         {{- end }}
-        {{- if or (.Values.redis.tls).existingSecret .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumeMounts }}
+        {{- if or (.Values.scalerHost).enabled (.Values.redis.tls).existingSecret .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumeMounts }}
         volumeMounts:
+        {{- if (.Values.scalerHost).enabled }}
+        - {name: dashpot-scaler-host, mountPath: /etc/dashpot/scaler-host, readOnly: true}
+        {{- end }}
         {{- if (.Values.redis.tls).existingSecret }}
         - {name: dashpot-redis-tls, mountPath: /etc/dashpot/redis-tls, readOnly: true}
         {{- end }}
@@ -109,8 +112,12 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- end }}
-      {{- if or (.Values.redis.tls).existingSecret .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumes }}
+      {{- if or (.Values.scalerHost).enabled (.Values.redis.tls).existingSecret .Values.scaler.tls.existingSecret .Values.scaler.delegates .Values.scaler.extraVolumes }}
       volumes:
+      {{- if (.Values.scalerHost).enabled }}
+      - name: dashpot-scaler-host
+        secret: {secretName: {{ include "dashpot.scalerHostSecret" . | quote }}}
+      {{- end }}
       {{- with (.Values.redis.tls).existingSecret }}
       - name: dashpot-redis-tls
         secret: {secretName: {{ . | quote }}}
