@@ -72,6 +72,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, update]
+# For companion triggers, which read the metrics that KEDA serves for their ScaledObject.
+- apiGroups: [external.metrics.k8s.io]
+  resources: ["*"]
+  verbs: [list]
 # For metrics-api triggers with aggregateFromKubeServiceEndpoints.
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
