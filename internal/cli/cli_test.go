@@ -55,6 +55,7 @@ func TestCommandLines(t *testing.T) {
 		{"dashpot migrate -f - --revert --diff", worker + companion, "-      source: scaledobject", "1 changed", 0},
 		{"dashpot migrate -f -", job, job, "stdin:1: ScaledJob worker: skipped", 0},
 		{"dashpot migrate -f - --scaler-authentication tls", worker, companion + "    authenticationRef:\n      name: tls\n", "", 0},
+		{"dashpot migrate -f - --scaler-address dns://resolver.test/scaler.test:9090", worker, "scalerAddress: dns://resolver.test/", "", 0},
 		{"dashpot migrate", "", "", "give either -f", 1},
 		{"dashpot migrate -f - --in-place", worker, "", "needs files", 1},
 		{"dashpot migrate -f - --mode x", worker, "", "companion or replace", 1},

@@ -90,7 +90,7 @@ func (c *migrateCommand) validate(_ *cobra.Command, names []string) error {
 		return errors.New("--in-place needs files; to change the cluster, pipe the output to kubectl apply -f -")
 	case strings.Contains(strings.TrimPrefix(c.options.ScalerAuthentication, "ClusterTriggerAuthentication/"), "/"):
 		return errors.New("--scaler-authentication must be NAME or ClusterTriggerAuthentication/NAME")
-	case !strings.HasPrefix(c.options.ScalerAddress, "dns:///") && (err != nil || port == "" || strings.Contains(port, "/")):
+	case !strings.HasPrefix(c.options.ScalerAddress, "dns:") && (err != nil || port == "" || strings.Contains(port, "/")):
 		return fmt.Errorf("--scaler-address %q must be host:port, such as %s", c.options.ScalerAddress, migrate.DefaultScalerAddress)
 	}
 	return nil
