@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/internal/redistest"
+	"github.com/dashpot-project/dashpot/internal/redistest/child"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/podusage"
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
@@ -30,6 +31,8 @@ type environment struct {
 	program  string // path of the adapter's binary
 	adapters *cluster.Adapters
 	state    *redistest.Server // the adapters' own
+	// testRabbitMQ starts the scaler host at this address, and fills its TLS directory.
+	scalerHost, scalerHostTLS string
 }
 
 var env environment
@@ -46,8 +49,14 @@ func TestMain(m *testing.M) {
 			return 0, err
 		}
 		defer env.usage.Close()
+		port, err := child.FreePort()
+		if err != nil {
+			return 0, err
+		}
+		env.scalerHost, env.scalerHostTLS = fmt.Sprint("127.0.0.1:", port), dir
 		env.adapters, err = c.StartAdapters(ctx, cluster.AdapterOptions{
-			Program: env.program, Replicas: 2, CRDs: crds, Args: []string{"--redis-url=" + state.URL(), scenario.RedisTimeout},
+			Program: env.program, Replicas: 2, CRDs: crds,
+			Args: []string{"--redis-url=" + state.URL(), "--scaler-host=" + env.scalerHost, "--scaler-host-tls-dir=" + dir, scenario.RedisTimeout},
 		})
 		if err != nil {
 			return 0, fmt.Errorf("start two adapters: %w", err)
@@ -77,7 +86,7 @@ func checkPermissions() error {
 // TestSync2s runs the scenarios that need a quick HPA controller, TestSync15s those
 // that claim Kubernetes' default. Each first sets the controller's period.
 func TestSync2s(t *testing.T) {
-	runAll(t, 2*time.Second, map[string]func(*testing.T){
+	scenarios := map[string]func(*testing.T){
 		"0 to 8 to 0":                  testGlide,
 		"a person scales to zero":      testZeroByHand,
 		"the HPA forgets its zero":     testConditionLost,
@@ -93,7 +102,11 @@ func TestSync2s(t *testing.T) {
 		"the Redis example runs":       testExampleRuns,
 		"CPU as a plain HPA":           testBesideNative,
 		"CPU of three Deployments":     testThreeAsOne,
-	})
+	}
+	if scenario.Full() { // builds the scaler host
+		scenarios["RabbitMQ"] = testRabbitMQ
+	}
+	runAll(t, 2*time.Second, scenarios)
 }
 
 // TestDisturbed runs the scenarios that ill-treat the adapters and their Redis, which
