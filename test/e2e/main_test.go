@@ -134,6 +134,7 @@ func TestScenarios(t *testing.T) {
 		"metrics-api as KEDA's own":          testMetricsAPIAsKEDA,
 		"cron as KEDA's own":                 testCronAsKEDA,
 		"cpu and memory as KEDA's own":       testUsageAsKEDA,
+		"companion":                          testCompanion,
 		"planted secrets":                    testPlantedSecrets,
 		"a password that changes":            testPasswordChanges,
 		"mutual TLS":                         testMutualTLS,
