@@ -159,7 +159,7 @@ func testMutualTLS(t *testing.T) {
 	right.applyMutual("external-push", ours.PEM, mine, tenMinutes)
 	kedaSide{t, right.Namespace}.external(scenario.Worker)
 	r := right.Record()
-	kedaSide{t, right.Namespace}.awaitActive(scenario.Worker, false) // past KEDA's first poll
+	right.awaitFirstPoll()
 	right.Queue("jobs", 20)
 	right.Await(4, kedaLimit)
 	right.Expect(r, 0, 1, 4)

@@ -93,10 +93,10 @@ func testRotation(t *testing.T) {
 func (r rotation) apply(authorities []byte, shown certtest.Pair, polling int) {
 	r.Helper()
 	for w, kind := range map[*workload]string{r.awake: "external-push", r.asleep: "external-push", r.alone: "external"} {
-		before := r.scalerStarts(w)
+		before := w.scalerStarts()
 		w.applyMutual(kind, authorities, shown, polling)
 		scenario.Eventually(r.T, func() error {
-			if r.scalerStarts(w) == before {
+			if w.scalerStarts() == before {
 				return fmt.Errorf("KEDA has not reconciled the ScaledObject in %s", w.Namespace)
 			}
 			return nil
@@ -104,10 +104,11 @@ func (r rotation) apply(authorities []byte, shown certtest.Pair, polling int) {
 	}
 }
 
-func (r rotation) scalerStarts(w *workload) (n int) {
+// scalerStarts counts how often KEDA has started to poll the workload.
+func (w *workload) scalerStarts() (n int) {
 	log, err := env.cluster.Logs("keda-operator")
 	if err != nil {
-		r.Fatal(err)
+		w.T.Fatal(err)
 	}
 	for line := range strings.Lines(log) {
 		if strings.Contains(line, w.Namespace) && strings.Contains(line, "Initializing Scaling logic") {

@@ -33,7 +33,7 @@ func testPushActivates(t *testing.T) {
 	o := stabilised(w.dashpot("jobs", nil))
 	o.polling = tenMinutes
 	w.apply(o)
-	kedaSide{t, w.Namespace}.awaitActive(scenario.Worker, false)
+	w.awaitFirstPoll()
 	w.Queue("jobs", 1)
 	w.Await(1, time.Minute)
 }

@@ -158,3 +158,17 @@ func (w *workload) awaitRecommendation(n int32) time.Time {
 	})
 	return start
 }
+
+// awaitFirstPoll waits until KEDA has polled an idle workload. The Active condition does not
+// show that: it can stay Unknown until the second poll.
+func (w *workload) awaitFirstPoll() {
+	w.T.Helper()
+	kedaSide{w.T, w.Namespace}.awaitKnown(scenario.Worker)
+	scenario.Eventually(w.T, func() error {
+		if w.scalerStarts() == 0 {
+			return fmt.Errorf("KEDA has not started polling in %s", w.Namespace)
+		}
+		return nil
+	})
+	w.Steady(w.Record(), 5*time.Second, 0)
+}
