@@ -15,6 +15,7 @@ TOOLS := $(CURDIR)/bin/tools
 MODULES := . scalerhost test/brokers test/conformance test/chart test/chart/crds test/jobs/testdata/asynq tools/lint tools/release
 LINT := $(TOOLS)/golangci-lint run --build-tags e2e,bench
 
+DASHPOT_HELM ?= $(TOOLS)/helm
 FUZZTIME ?= 60s
 BENCH ?= .
 # Set to 1 to include the scaler host in image, image-push, sbom and vuln.
@@ -96,14 +97,14 @@ verify: lint $(TOOLS)/controller-gen ## Lint, and check that go.mod and generate
 conformance-sample: ## Compare the algorithm with the HPA controller on a sample of inputs
 	cd test/conformance && $(GO) test $(QUICK) -count 1 . -calculations 200000 -reconciles 100000
 
-e2e-build: $(TOOLS)/helm ## Build and cache the control plane and Helm
+e2e-build: $(DASHPOT_HELM) ## Build and cache the control plane and Helm
 	$(GO) run ./test/e2e/cmd/cluster --build-only
 
 e2e: ## Run the end-to-end tests (SUITES selects directories of test/, ARGS adds flags)
 	$(E2E) -p 2 $(addprefix ./test/,$(SUITES)) $(ARGS)
 
-chart-test: $(TOOLS)/helm ## Render the chart and install it into a real API server
-	cd test/chart && DASHPOT_HELM=$${DASHPOT_HELM:-$<} $(E2E) $(QUICK) -parallel 4 . $(ARGS)
+chart-test: $(DASHPOT_HELM) ## Render the chart and install it into a real API server
+	cd test/chart && DASHPOT_HELM=$< $(E2E) $(QUICK) -parallel 4 . $(ARGS)
 
 ##@ Checks on demand
 

@@ -180,7 +180,7 @@ func build(t *testing.T, names ...string) map[string]string {
 	paths := map[string]string{}
 	for _, name := range names {
 		paths[name] = filepath.Join(dir, name)
-		cmd := exec.CommandContext(t.Context(), "go", "build", "-o", paths[name], "./cmd/"+name)
+		cmd := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-w", "-o", paths[name], "./cmd/"+name)
 		cmd.Dir = "../.."
 		cmd.Env = append(os.Environ(), "GOFLAGS="+gcflags.ReplaceAllString(os.Getenv("GOFLAGS"), ""))
 		if out, err := cmd.CombinedOutput(); err != nil {

@@ -17,9 +17,8 @@ import (
 )
 
 const (
-	// patience is how long a question is asked. The slowest answer is a workload's way
-	// to zero, with both cooldowns: two minutes on a quiet machine.
-	patience = 8 * time.Minute
+	// patience is how long a command is repeated until it prints what the page shows.
+	patience = 3 * time.Minute
 	// askAgain is the time between two questions.
 	askAgain = 2 * time.Second
 )
@@ -27,6 +26,10 @@ const (
 // TestFollow does what the pages say, each in a checkout and a cluster of its own: they mostly
 // wait.
 func TestFollow(t *testing.T) {
+	// The pages call make, which must not inherit the arguments of `make e2e`.
+	for _, variable := range []string{"MAKEFLAGS", "MAKELEVEL", "ARGS"} {
+		os.Unsetenv(variable)
+	}
 	for _, name := range pages {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
