@@ -80,6 +80,9 @@ func (f *Framework) Parse(m *metadata.Map) Spec {
 	if m.Has(prefixKey) {
 		s.prefix = m.Text(prefixKey)
 	}
+	if f.separator != "" && strings.HasSuffix(s.prefix, f.separator) {
+		m.Warn("prefix: %q gives keys that start with %q; remove the trailing %q unless the application's prefix has it too", s.prefix, s.prefix+f.separator, f.separator)
+	}
 	if s.prefix != "" {
 		s.prefix += f.separator
 	}

@@ -176,6 +176,8 @@ func TestJobMetadataFindings(t *testing.T) {
 		{"redis", values{"listName": "rq:queue:mail"}, `rq source with queueName "mail"`},
 		{"redis-cluster", values{"listName": "asynq:{mail}:pending"}, `asynq source with queueName "mail"`},
 		{"redis", values{"listName": "shop:users:active"}, ""},
+		{"bullmq", values{"queueName": "a", "prefix": "bull:"}, `start with "bull::"`},
+		{"celery", values{"queueName": "a", "prefix": "shop:"}, ""},
 		{"celery", values{"queueName": "celery"}, ""},
 	} {
 		tt.given["address"] = "redis:6379"
