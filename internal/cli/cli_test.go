@@ -46,6 +46,7 @@ func execute(t *testing.T, stdin, line string) (stdout, stderr string, code int)
 }
 
 func TestCommandLines(t *testing.T) {
+	celery := strings.NewReplacer("  - type: redis\n    metadata:\n", strings.Replace(companion, "scaledobject", "celery", 1), "listName", "queueName").Replace(worker)
 	job := strings.Replace(worker, "ScaledObject", "ScaledJob", 1)
 	for _, test := range []struct {
 		line, stdin, stdout, stderr string
@@ -56,6 +57,11 @@ func TestCommandLines(t *testing.T) {
 		{"dashpot migrate -f -", job, job, "stdin:1: ScaledJob worker: skipped", 0},
 		{"dashpot migrate -f - --scaler-authentication tls", worker, companion + "    authenticationRef:\n      name: tls\n", "", 0},
 		{"dashpot migrate -f - --scaler-address dns://resolver.test/scaler.test:9090", worker, "scalerAddress: dns://resolver.test/", "", 0},
+		{"dashpot migrate -f - --scaler-address other:1", worker + companion, companion, "change scalerAddress of triggers[1]", 0},
+		{"dashpot migrate -f - --scaler-authentication tls", worker + companion, companion, "add an authenticationRef for tls", 0},
+		{"dashpot migrate -f - --scaler-authentication tls", worker + companion + "    authenticationRef: {name: old}\n", "", "change authenticationRef", 0},
+		{"dashpot migrate -f - --mode replace", strings.Replace(worker, "type: redis", "type: bullmq", 1), "", "type: external-push, with source: bullmq", 0},
+		{"dashpot migrate -f - --mode replace", celery, celery, "1 already up to date", 0},
 		{"dashpot migrate", "", "", "give either -f", 1},
 		{"dashpot migrate -f - --in-place", worker, "", "needs files", 1},
 		{"dashpot migrate -f - --mode x", worker, "", "companion or replace", 1},

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/dashpot-project/dashpot/internal/manifest"
 	"github.com/dashpot-project/dashpot/internal/migrate"
+	"github.com/dashpot-project/dashpot/internal/offline"
 )
 
 const migrateHelp = `Add Dashpot to ScaledObjects and print the result. The cluster is never changed.
@@ -83,14 +83,14 @@ func setVersion(v **version.Version) func(string) error {
 }
 
 func (c *migrateCommand) validate(_ *cobra.Command, names []string) error {
-	switch _, port, err := net.SplitHostPort(c.options.ScalerAddress); {
+	switch {
 	case (len(names) == 0) == (len(c.paths) == 0):
 		return errors.New("give either -f before each file or directory, or the names of ScaledObjects in the cluster")
 	case c.inPlace && (len(names) > 0 || slices.Contains(c.paths, "-")):
 		return errors.New("--in-place needs files; to change the cluster, pipe the output to kubectl apply -f -")
 	case strings.Contains(strings.TrimPrefix(c.options.ScalerAuthentication, "ClusterTriggerAuthentication/"), "/"):
 		return errors.New("--scaler-authentication must be NAME or ClusterTriggerAuthentication/NAME")
-	case !strings.HasPrefix(c.options.ScalerAddress, "dns:") && (err != nil || port == "" || strings.Contains(port, "/")):
+	case !offline.IsScalerAddress(c.options.ScalerAddress):
 		return fmt.Errorf("--scaler-address %q must be host:port, such as %s", c.options.ScalerAddress, migrate.DefaultScalerAddress)
 	}
 	return nil
@@ -98,6 +98,9 @@ func (c *migrateCommand) validate(_ *cobra.Command, names []string) error {
 
 func (c *migrateCommand) run(cmd *cobra.Command, names []string) error {
 	c.options.Replace, c.options.Namespace = c.mode == "replace", c.cluster.overrides.Context.Namespace
+	if !cmd.Flags().Changed("scaler-address") {
+		c.options.ScalerAddress = "" // existing triggers need not match the default
+	}
 	files, err := manifest.Read(c.paths, cmd.InOrStdin())
 	if err != nil {
 		return err

@@ -29,12 +29,17 @@ func (a *autoscaler) checkTrigger(i int, t manifest.Trigger) *scaling.Policy {
 		return nil
 	}
 	if !offline.IsDashpot(t) {
+		a.checkKEDAType(i, t)
+		a.checkKEDAValues(i, t)
 		a.checkKEDAKeys(i, t)
 		a.checkResourceType(i, t)
 		return nil
 	}
-	if t.Metadata["scalerAddress"] == "" {
+	if address := t.Metadata["scalerAddress"]; address == "" {
 		a.reportf(invalidTrigger, a.Line(path...), "set it to the scaler's Service, such as dashpot-scaler.dashpot:9090", "scalerAddress is missing")
+	} else if !offline.IsScalerAddress(address) && !strings.Contains(address, "$") {
+		a.reportf(triggerSetting, a.Line(manifest.TriggerPath(i, "metadata", "scalerAddress")...),
+			"use the scaler's Service and port, such as dashpot-scaler.dashpot:9090", "scalerAddress %q is not host:port", address)
 	}
 	a.checkHosts(i, t.Metadata)
 	p, problems := offline.Trigger(t)
@@ -46,6 +51,35 @@ func (a *autoscaler) checkTrigger(i int, t manifest.Trigger) *scaling.Policy {
 		return a.metrics[metricKey{a.Namespace, p.Shared}]
 	}
 	return p
+}
+
+func (a *autoscaler) checkKEDAType(i int, t manifest.Trigger) {
+	if offline.InBoth(t.Type) {
+		return
+	}
+	near := metadata.Nearest(t.Type, offline.Sources())
+	if near == "" {
+		return
+	}
+	fix := "change it to " + near
+	if offline.OnlyInDashpot(near) {
+		fix = offline.SourceAdvice(a.Kind, near)
+	}
+	a.reportf(invalidTrigger, a.Line(manifest.TriggerPath(i, "type")...), fix, "KEDA has no trigger type %q", t.Type)
+}
+
+// checkKEDAValues only warns, because KEDA's parser may accept more than Dashpot's.
+func (a *autoscaler) checkKEDAValues(i int, t manifest.Trigger) {
+	if !offline.InBoth(t.Type) || t.IsResource() {
+		return
+	}
+	problems := offline.BuiltInProblems(t)
+	if a.Text("spec", "advanced", "scalingModifiers", "formula") != "" { // it has its own target
+		problems = slices.DeleteFunc(problems, func(problem string) bool {
+			return strings.HasPrefix(problem, "threshold") || strings.HasPrefix(problem, "targetValue")
+		})
+	}
+	a.reportParser(nil, problems, manifest.TriggerPath(i, "metadata"))
 }
 
 // checkKEDAKeys looks for misspelled keys in the built-in triggers whose keys Dashpot knows.

@@ -25,7 +25,8 @@ type Options struct {
 	// Shadow makes Dashpot report its decisions without applying them.
 	Shadow bool
 	// Revert removes Dashpot from the object.
-	Revert        bool
+	Revert bool
+	// ScalerAddress is for new triggers. Default: DefaultScalerAddress.
 	ScalerAddress string
 	// ScalerAuthentication is the [KIND/]NAME of the authentication for mTLS to the scaler.
 	ScalerAuthentication string
@@ -57,16 +58,19 @@ type migration struct {
 // Object migrates a ScaledObject or ScaledJob. If it cannot, the object is unchanged and the
 // error gives the reason.
 func Object(o *manifest.Object, options Options) (Result, error) {
-	options.ScalerAddress = cmp.Or(options.ScalerAddress, DefaultScalerAddress)
 	m := &migration{Options: options, object: o}
+	kept := m.connectionNotes()
 	changed, err := o.Edit(m.run)
-	if err != nil || !changed {
+	if err != nil {
 		return Result{}, err
+	}
+	if !changed {
+		return Result{Notes: kept}, nil
 	}
 	if !m.Revert && m.KEDA != nil && m.KEDA.LessThan(version.MajorMinor(2, 17)) {
 		m.notef("KEDA before 2.17 rounds Dashpot's metric values up to integers")
 	}
-	return Result{Changed: true, Notes: m.notes}, nil
+	return Result{Changed: true, Notes: append(kept, m.notes...)}, nil
 }
 
 func (m *migration) run() (err error) {
@@ -103,7 +107,7 @@ func (m *migration) setKey(trigger int, key, value string) {
 // connect points a trigger at the scaler.
 func (m *migration) connect(trigger int, triggerType, source string) {
 	m.object.Set(manifest.String(triggerType), manifest.TriggerPath(trigger, "type")...)
-	m.setKey(trigger, "scalerAddress", m.ScalerAddress)
+	m.setKey(trigger, "scalerAddress", cmp.Or(m.ScalerAddress, DefaultScalerAddress))
 	m.setKey(trigger, "source", source)
 	set := func(field, value string) {
 		m.object.Set(manifest.String(value), manifest.TriggerPath(trigger, "authenticationRef", field)...)
@@ -119,6 +123,34 @@ func (m *migration) connect(trigger int, triggerType, source string) {
 	default:
 		set("name", m.ScalerAuthentication)
 	}
+}
+
+// connectionNotes lists where existing Dashpot triggers differ from the requested connection.
+func (m *migration) connectionNotes() (notes []string) {
+	if m.Revert || m.ScalerAddress == "" && m.ScalerAuthentication == "" {
+		return nil
+	}
+	spec, err := m.object.ScaledObject()
+	if err != nil {
+		return nil // run reports it
+	}
+	for i, t := range spec.Triggers {
+		if !offline.IsDashpot(t) {
+			continue
+		}
+		if address := t.Metadata["scalerAddress"]; m.ScalerAddress != "" && address != m.ScalerAddress {
+			notes = append(notes, fmt.Sprintf("--scaler-address applies only to new triggers; change scalerAddress of triggers[%d] from %q to %q", i, address, m.ScalerAddress))
+		}
+		const onlyNew = "--scaler-authentication applies only to new triggers; "
+		switch ref := t.AuthenticationRef; {
+		case m.ScalerAuthentication == "":
+		case ref == nil:
+			notes = append(notes, fmt.Sprintf(onlyNew+"add an authenticationRef for %s to triggers[%d]", m.ScalerAuthentication, i))
+		case strings.TrimPrefix(cmp.Or(ref.Kind, "TriggerAuthentication")+"/"+ref.Name, "TriggerAuthentication/") != m.ScalerAuthentication:
+			notes = append(notes, fmt.Sprintf(onlyNew+"change authenticationRef of triggers[%d], or add caCert, tlsClientCert and tlsClientKey to %s", i, ref.Name))
+		}
+	}
+	return notes
 }
 
 func (m *migration) setShadow(trigger int) {

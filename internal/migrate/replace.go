@@ -21,6 +21,9 @@ func (m *migration) replace() error {
 	if slices.ContainsFunc(m.spec.Triggers, manifest.Trigger.IsCompanion) {
 		return errors.New("it has a companion trigger; remove that with --revert first")
 	}
+	if m.writtenForDashpot() {
+		return nil
+	}
 	before := m.object.Copy()
 	changed, err := m.object.Edit(func() error {
 		if err := m.convertTriggers(); err != nil {
@@ -32,6 +35,13 @@ func (m *migration) replace() error {
 		return err
 	}
 	return recordOriginal(before, m.object)
+}
+
+// writtenForDashpot reports whether the object has no KEDA original and nothing to convert.
+func (m *migration) writtenForDashpot() bool {
+	pending := func(t manifest.Trigger) bool { return !offline.IsDashpot(t) || isShadow(t) != m.Shadow }
+	own := func(t manifest.Trigger) bool { return !offline.InBoth(t.Source()) }
+	return !slices.ContainsFunc(m.spec.Triggers, pending) && slices.ContainsFunc(m.spec.Triggers, own)
 }
 
 func (m *migration) convertTriggers() (err error) {
@@ -63,6 +73,9 @@ func (m *migration) convertTriggers() (err error) {
 }
 
 func (m *migration) convert(i int, t manifest.Trigger) error {
+	if offline.OnlyInDashpot(t.Type) {
+		return fmt.Errorf("KEDA has no trigger type %s; %s", t.Type, offline.SourceAdvice(m.object.Kind, t.Type))
+	}
 	if !offline.InBoth(t.Type) {
 		return fmt.Errorf("type %s is not one that Dashpot reads%s", t.Type, m.companionHint())
 	}

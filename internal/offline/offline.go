@@ -22,7 +22,9 @@ import (
 )
 
 // The table only parses, so it has no connections to close.
-var parser = sync.OnceValue(func() policy.Parser { return policy.Parser{Sources: source.New(source.Options{})} })
+var table = sync.OnceValue(func() *source.Table { return source.New(source.Options{}) })
+
+func parser() policy.Parser { return policy.Parser{Sources: table()} }
 
 // Keys describes the metadata of a source. It returns nil if Dashpot has no such source.
 func Keys(sourceName string) []metadata.Key { return parser().Sources.Keys(sourceName) }
@@ -36,6 +38,47 @@ func IsDashpot(t manifest.Trigger) bool {
 func InBoth(name string) bool {
 	return Keys(name) != nil && (strings.HasPrefix(name, "redis") ||
 		slices.Contains([]string{"prometheus", "metrics-api", "cron", "cpu", "memory"}, name))
+}
+
+// Sources lists the sources that Dashpot reads without the scaler host.
+func Sources() []string { return table().Types() }
+
+// OnlyInDashpot reports whether a source has no trigger type in KEDA.
+func OnlyInDashpot(name string) bool { return !InBoth(name) && slices.Contains(Sources(), name) }
+
+// SourceAdvice says how an object of the given kind uses a source.
+func SourceAdvice(kind, name string) string {
+	triggerType := "external-push"
+	if kind == manifest.KindScaledJob {
+		triggerType = "external"
+	}
+	return fmt.Sprintf("use type: %s, with source: %s and scalerAddress in its metadata", triggerType, name)
+}
+
+// IsScalerAddress reports whether an address is host:port or a gRPC DNS target.
+func IsScalerAddress(address string) bool {
+	_, port, err := net.SplitHostPort(address)
+	return strings.HasPrefix(address, "dns:") || err == nil && port != "" && !strings.Contains(port, "/")
+}
+
+// BuiltInProblems parses one of KEDA's own triggers as the source of the same name.
+func BuiltInProblems(t manifest.Trigger) []string {
+	values := map[string]string{"source": t.Type}
+	for _, k := range Keys(t.Type) {
+		for _, name := range append([]string{k.Name}, k.Aliases...) {
+			for _, key := range []string{name, name + "FromEnv"} {
+				if value, ok := t.Metadata[strings.TrimPrefix(key, "source.")]; ok {
+					values[key] = value
+				}
+			}
+		}
+	}
+	t.Type, t.Metadata = "external", values
+	_, found := Trigger(t)
+	for i := range found {
+		found[i] = strings.TrimPrefix(found[i], "source.")
+	}
+	return found
 }
 
 // Trigger parses a Dashpot trigger, and lists the problems that make it invalid.

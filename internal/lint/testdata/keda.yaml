@@ -12,6 +12,8 @@ spec:
   triggers:
   - type: redis
     metadata:
+      address: redis:6379
+      listName: jobs
       enableTLS: "true"
       listLenght: "5" # want unknown-key: change it to listLength
       cooldownPeriod: "5" # want unknown-key: spec.cooldownPeriod
@@ -75,6 +77,21 @@ spec: # want hpa-not-transparent: is not set # want step-within-tolerance: from 
   - type: external
     authenticationRef: {name: has-the-credentials}
     metadata: {scalerAddress: "dashpot:9090", source: prometheus, serverAddress: "https://p.example", query: up, threshold: "1", authModes: "tls,basic"}
+---
+kind: ScaledObject
+metadata: {name: built-in}
+spec:
+  scaleTargetRef: {name: built-in}
+  triggers:
+  - {type: cron, metadata: {timezone: Europe/Berln, start: 0 8 * * *, end: 0 18 * * *, desiredReplicas: "3"}} # want trigger-setting: timezone
+  - {type: redis, metadata: {address: "redis://r.s:6379", listName: j}} # want trigger-setting: address
+  - {type: prometheus, metadata: {serverAddress: "http://p.s", query: up}, authenticationRef: {name: a}} # want trigger-setting: threshold
+  - {type: redis, metadata: {listName: j}, authenticationRef: {name: has-the-address}}
+  - {type: redis, metadata: {addressFromEnv: ADDRESS, passwordFromEnv: PASSWORD, listName: j}}
+  - {type: reddis, metadata: {}} # want invalid-trigger: change it to redis
+  - {type: bullmq, metadata: {}} # want invalid-trigger: external-push, with source: bullmq
+  - {type: nsq, metadata: {}}
+  - {type: external-push, metadata: {scalerAddress: dashpot, source: scaledobject}} # want trigger-setting: host:port
 ---
 kind: Scaledobject # want invalid-value: change it to ScaledObject
 ---
