@@ -18,7 +18,7 @@ var errReported = errors.New("already reported")
 
 // Run executes a command line, including the program name, and returns the exit code.
 func Run(ctx context.Context, argv []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	root, args := newRoot(), argv[1:]
+	root, args := newRoot(), argv[1:] //nolint:contextcheck // cobra passes the context to the commands
 	switch program := filepath.Base(argv[0]); {
 	case strings.HasPrefix(program, "kubectl_complete-"): // how kubectl completes a plugin
 		args = append([]string{cobra.ShellCompRequestCmd}, args...)

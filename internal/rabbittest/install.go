@@ -23,7 +23,7 @@ func install() (installation, error) {
 		return installation{}, err
 	}
 	find := func(pattern string) string {
-		matches, globErr := filepath.Glob(filepath.Join(dir, "root/usr/lib", pattern))
+		matches, globErr := filepath.Glob(filepath.Join(dir, "root", "usr", "lib", pattern))
 		if len(matches) == 0 {
 			err = errors.Join(err, globErr, fmt.Errorf("the packages in %s have no %s", dir, pattern))
 			return ""
@@ -39,7 +39,7 @@ func install() (installation, error) {
 func (i installation) environment(dir string) []string {
 	return []string{
 		"PATH=" + i.bin + ":" + os.Getenv("PATH"), "LD_LIBRARY_PATH=" + i.libraries, "HOME=" + dir, "LANG=C.UTF-8",
-		"ROOTDIR=" + filepath.Join(i.bin, "../.."), "BINDIR=" + i.bin, "EMU=beam", "PROGNAME=erlexec", "ERL_LIBS=" + i.plugins,
+		"ROOTDIR=" + filepath.Join(i.bin, "..", ".."), "BINDIR=" + i.bin, "EMU=beam", "PROGNAME=erlexec", "ERL_LIBS=" + i.plugins,
 		"ERL_EPMD_ADDRESS=127.0.0.1",
 		// One scheduler that does not spin, because tests share few cores.
 		"ERL_AFLAGS=+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} -syslog logger [] -syslog syslog_error_logger false",

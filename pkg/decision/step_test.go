@@ -148,7 +148,7 @@ func TestStepperIsReusable(t *testing.T) {
 	s.In.Outcomes = []Outcome{{Value: 1000}}
 	s.Run()
 	s.In.Outcomes = nil
-	if s.Run(); !reflect.DeepEqual(s.Result, Step(s.In)) {
+	if s.Run(); !reflect.DeepEqual(s.Result, Step(s.In)) { //nolint:govet // the errors are nil
 		t.Errorf("second run: %+v, want %+v", s.Result, Step(s.In))
 	}
 }

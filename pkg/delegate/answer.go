@@ -83,7 +83,7 @@ func (s *server) refusal(a answer) error {
 		return s.status(a.status, words)
 	}
 	if a.status == http.StatusUnauthorized {
-		return s.status(http.StatusServiceUnavailable, fmt.Errorf("Dashpot's credentials were rejected (check tokenFile or certFile): %s", a.words(said.Message)))
+		return s.status(http.StatusServiceUnavailable, fmt.Errorf("Dashpot's credentials were rejected (check tokenFile or certFile): %s", a.words(said.Message))) //nolint:staticcheck // a proper noun
 	}
 	said.TypeMeta = metav1.TypeMeta{}
 	said.Status, said.Code, said.Message = metav1.StatusFailure, int32(a.status), a.words(said.Message) //nolint:gosec // three digits

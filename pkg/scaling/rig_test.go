@@ -192,9 +192,6 @@ func wantReplicas(t *testing.T, d Decision, want int32) {
 	}
 }
 
-// epoch is when every trace starts.
-var epoch = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
-
 // fakeQuery asks a made-up server.
 type fakeQuery struct{ server, what string }
 

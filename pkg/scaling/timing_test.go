@@ -107,7 +107,7 @@ func TestRefusalNamesCauseAndPolicy(t *testing.T) {
 					Key: req.key(), Mode: Stabilised, At: time.Now(), Native: c.native, Decider: -1,
 					Err: cmp.Or(c.unseen, c.leaves), Warnings: req.Policy.Warnings,
 				}
-				if got := r.Evaluate(ctx, req); !reflect.DeepEqual(got, want) {
+				if got := r.Evaluate(ctx, req); !reflect.DeepEqual(got, want) { //nolint:govet // the error must be the same value
 					t.Errorf("got %+v, want %+v", got, want)
 				}
 				if n := r.source.count("a"); n > 0 {
@@ -171,6 +171,7 @@ func TestOptionsAndDefaultsAreApplied(t *testing.T) {
 		},
 	} {
 		e := NewEvaluator(c.given)
+		//nolint:govet // they hold no errors yet
 		if e.readTimeout != c.want.ReadTimeout || !reflect.DeepEqual(e.reads, fetch.NewGroup[*state](nil, c.want.Patience)) ||
 			!reflect.DeepEqual(e.memory, newMemory(c.want.MaxPolicies, c.want.MaxPerNamespace, c.want.ForgetAfter)) {
 			t.Errorf("%+v does not give %+v", c.given, c.want)

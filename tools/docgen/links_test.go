@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	fencedBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```")
+	fencedBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```") //nolint:gocritic // with (?m), ^ starts a line
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 

@@ -28,7 +28,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/source"
 )
 
-var generatedBlock = regexp.MustCompile(`(?ms)^<!-- generated: ([^\n]*) -->\n(.*?)^<!-- end -->`)
+var generatedBlock = regexp.MustCompile(`(?ms)^<!-- generated: ([^\n]*) -->\n(.*?)^<!-- end -->`) //nolint:gocritic // with (?m), ^ starts a line
 
 func main() {
 	if err := run(); err != nil {

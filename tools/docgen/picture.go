@@ -14,7 +14,7 @@ import (
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
-var yamlBlock = regexp.MustCompile("(?ms)^ *```yaml\n(.*?)^ *```")
+var yamlBlock = regexp.MustCompile("(?ms)^ *```yaml\n(.*?)^ *```") //nolint:gocritic // with (?m), ^ starts a line
 
 // spec is what ScaledObjects and StabilizedMetrics have in common.
 type spec struct {

@@ -91,7 +91,7 @@ func listInPages[L runtime.Object](ctx context.Context, client Client[L], conver
 			return nil, err
 		}
 		position, err := meta.ListAccessor(page)
-		if err = errors.Join(err, meta.EachListItem(page, keep)); err != nil {
+		if err := errors.Join(err, meta.EachListItem(page, keep)); err != nil {
 			return nil, err
 		}
 		all.ResourceVersion, options.Continue = position.GetResourceVersion(), position.GetContinue()

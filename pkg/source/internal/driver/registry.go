@@ -115,7 +115,7 @@ func (r *Registry) Read(ctx context.Context, queries []scaling.Query) []scaling.
 	}
 	for i, o := range outcomes {
 		if o.Err != nil {
-			outcomes[i].Err = fmt.Errorf("%s: %w", queries[i], o.Err)
+			outcomes[i].Err = fmt.Errorf("%s: %w", queries[i], o.Err) //nolint:gosec // there is one outcome per query
 		}
 	}
 	return outcomes

@@ -201,7 +201,7 @@ func (r resources) read(ctx context.Context, queries []resourceQuery) ([]scaling
 	q := queries[0]
 	switch {
 	case r.pods == nil:
-		return nil, errors.New("Dashpot has no Kubernetes connection to measure pods")
+		return nil, errors.New("Dashpot has no Kubernetes connection to measure pods") //nolint:staticcheck // a proper noun
 	case q.scope.Target == "":
 		return nil, errors.New("this trigger needs a scale target (a ScaledJob has none)")
 	case q.scope.Spec == 0:

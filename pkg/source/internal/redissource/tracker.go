@@ -51,7 +51,7 @@ func (t *tracker) Track(ctx context.Context, queries []scaling.Query, listeners 
 	for f, subscriptions := range byFeed {
 		accepted := f.subscribe(ctx, subscriptions)
 		for j, s := range subscriptions {
-			if accepted == nil || !accepted[j] {
+			if j >= len(accepted) || !accepted[j] {
 				tracked[s.query] = false
 			}
 		}
