@@ -271,3 +271,11 @@ func TestLoadIsRetriedOnAClosedConnection(t *testing.T) {
 	_, err := store.Swap(t.Context(), jobs, loaded.Version, scaling.Record{}, time.Hour)
 	wantError(t, err, "closed the connection")
 }
+
+func TestPodIsReadyWhileTheClusterIsDown(t *testing.T) {
+	server := redistest.Start(t, redistest.AsClusterNode()) // it serves no slots
+	store := openWith(t, "redis-cluster://"+server.Addr(), Options{})
+	eventually(t, "readiness", func() error { return store.Ready(t.Context()) })
+	_, err := increment(t.Context(), store)
+	wantError(t, err, "CLUSTERDOWN")
+}

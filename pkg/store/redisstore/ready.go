@@ -34,11 +34,18 @@ func (s *Store) Ready(ctx context.Context) error {
 			return err
 		}},
 	} {
-		if err := s.doIdempotent(ctx, s.operationTimeout(), step.run); err != nil {
+		if err := s.doIdempotent(ctx, s.operationTimeout(), step.run); err != nil && !s.clusterIsDown(err) {
 			return fmt.Errorf("%s: %w", step.name, err)
 		}
 	}
 	return nil
+}
+
+// clusterIsDown reports an outage of a correctly addressed Cluster, as during a failover. A
+// pod that starts then must become ready, so that workloads can still scale up.
+func (s *Store) clusterIsDown(err error) bool {
+	_, cluster := s.client.(*redis.ClusterClient)
+	return cluster && redis.IsClusterDownError(err)
 }
 
 // checkSlots detects a Cluster node addressed as a single server, which serves only some keys.
