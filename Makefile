@@ -76,8 +76,12 @@ docs: ## Generate the reference tables and pictures in docs/
 
 ##@ Checks that CI runs
 
+# These packages have no concurrent code, and the race detector slows them tenfold.
+SEQUENTIAL := pkg/algorithm pkg/activation pkg/decision pkg/policy pkg/source/internal/cron internal/archtest test/compat tools/docgen
 test: ## Run the unit and integration tests with the race detector
-	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false '-gcflags=k8s.io/...=-l -dwarf=false' -p 4 ./...
+	$(GO) test $(addprefix ./,$(SEQUENTIAL))
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -race -gcflags=all=-dwarf=false '-gcflags=k8s.io/...=-l -dwarf=false' -p 6 \
+		$$($(GO) list ./... | grep -v $(SEQUENTIAL:%=-e '/%$$'))
 	cd tools/release && $(GO) test ./...
 
 lint: $(TOOLS)/golangci-lint $(TOOLS)/actionlint ## Run the linters, including vet and gofmt
