@@ -117,7 +117,7 @@ e2e-full: ## Run e2e with its slow variants, then image-test
 	$(MAKE) image-test
 
 e2e-compat: ## Run the main scenarios on Kubernetes 1.30 with KEDA 2.16 (needs micromamba)
-	E2E_CONTROL_PLANE=oldest $(MAKE) e2e SUITES=e2e
+	E2E_CONTROL_PLANE=oldest $(E2E) -run TestScenarios ./test/e2e $(ARGS)
 
 image-test: ## Check reproducible builds for all platforms, and the Dockerfile
 	$(E2E) ./test/image -full

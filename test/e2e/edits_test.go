@@ -77,7 +77,7 @@ func remade(t *testing.T, p *pair, disturb func()) {
 		t.Fatal(err)
 	}
 	disturb()
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(200 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Second) {
 		list, err := objects.List(t.Context(), metav1.ListOptions{})
 		if err != nil {
 			t.Fatal(err)

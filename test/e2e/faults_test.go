@@ -13,7 +13,7 @@ import (
 	"github.com/dashpot-project/dashpot/test/e2e/cluster/scenario"
 )
 
-// testSourceHangs stops the source for two minutes while 6 replicas work: 6
+// testSourceHangs stops the source for a minute or two while 6 replicas work: 6
 // throughout, and a spike after it is served at once.
 func testSourceHangs(t *testing.T) {
 	w := newWorkload(t, env.pair, 6)
@@ -30,7 +30,7 @@ func testSourceHangs(t *testing.T) {
 	r := w.Record()
 	w.awaitRecommendation(6)
 	w.Redis.Suspend()
-	w.Steady(r, 2*time.Minute, 6)
+	w.Steady(r, time.Minute+4*hpaSync, 6)
 	w.Redis.Resume()
 	w.Queue("jobs", 100)
 	spike := time.Now()
@@ -75,7 +75,7 @@ func testBadMetadataAtFour(t *testing.T) {
 func (w *workload) awaitActive() {
 	w.T.Helper()
 	keda := kedaSide{w.T, w.Namespace}
-	for deadline := time.Now().Add(kedaLimit); keda.condition(scenario.Worker, "Active") != metav1.ConditionTrue; time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(kedaLimit); keda.condition(scenario.Worker, "Active") != metav1.ConditionTrue; time.Sleep(2 * time.Second) {
 		if time.Now().After(deadline) {
 			w.T.Fatal("KEDA does not call the object active")
 		}
@@ -86,7 +86,7 @@ func (w *workload) awaitActive() {
 func (w *workload) awaitEvent(text string) {
 	w.T.Helper()
 	var seen []string
-	for deadline := time.Now().Add(kedaLimit); time.Now().Before(deadline); time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(kedaLimit); time.Now().Before(deadline); time.Sleep(2 * time.Second) {
 		events, err := env.cluster.Events(w.T.Context(), w.Namespace, "ScaledObject", scenario.Worker)
 		if err != nil {
 			w.T.Fatal(err)

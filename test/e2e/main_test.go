@@ -129,11 +129,7 @@ func TestScenarios(t *testing.T) {
 		"FLUSHALL wakes nothing":             testFlushAll,
 		"objects made again":                 testObjectsMadeAgain,
 		"objects made again, scalers killed": testObjectsMadeAgainKilled,
-		"prometheus as KEDA's own":           testPrometheusAsKEDA,
 		"two prometheus queries":             testTwoPromQueries,
-		"metrics-api as KEDA's own":          testMetricsAPIAsKEDA,
-		"cron as KEDA's own":                 testCronAsKEDA,
-		"cpu and memory as KEDA's own":       testUsageAsKEDA,
 		"companion":                          testCompanion,
 		"planted secrets":                    testPlantedSecrets,
 		"a password that changes":            testPasswordChanges,
@@ -152,6 +148,17 @@ func TestScenarios(t *testing.T) {
 			"pass-through as KEDA's own": testPassThroughAsKEDA,
 		})
 	}
+}
+
+// TestTriggerKeys creates some 300 ScaledObjects, so it runs after the scenarios, whose
+// replica histories depend on a responsive API server.
+func TestTriggerKeys(t *testing.T) {
+	runAll(t, 4*time.Second, map[string]func(*testing.T){
+		"prometheus as KEDA's own":     testPrometheusAsKEDA,
+		"metrics-api as KEDA's own":    testMetricsAPIAsKEDA,
+		"cron as KEDA's own":           testCronAsKEDA,
+		"cpu and memory as KEDA's own": testUsageAsKEDA,
+	})
 }
 
 func runAll(t *testing.T, sync time.Duration, scenarios map[string]func(*testing.T)) {

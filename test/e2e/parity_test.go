@@ -143,7 +143,7 @@ func testScaledJob(t *testing.T, migrate migration) {
 	tr.metadata["listLength"] = "1"
 	tr.metadata["interval"] = "60" // KEDA ignores it
 	kedaSide{t, w.Namespace}.applyObject("keda.sh/v1alpha1", "ScaledJob", scenario.Worker, map[string]any{"spec": map[string]any{
-		"pollingInterval": polling, "triggers": []any{migrate(tr).manifest()},
+		"pollingInterval": 2, "triggers": []any{migrate(tr).manifest()},
 		"jobTargetRef": map[string]any{"template": map[string]any{"spec": map[string]any{
 			"restartPolicy": "Never", "containers": []any{map[string]string{"name": "worker", "image": "worker"}},
 		}}},
@@ -173,7 +173,7 @@ func (w *workload) settleJobs(n int) {
 		return err
 	}
 	scenario.Eventually(w.T, check)
-	time.Sleep(3 * polling * time.Second)
+	time.Sleep(6 * time.Second)
 	if err := check(); err != nil {
 		w.T.Fatal(err)
 	}

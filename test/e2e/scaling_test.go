@@ -10,9 +10,10 @@ import (
 )
 
 // Cooldowns and polling of most scenarios, in seconds. KEDA's cooldown is two polls.
+// Every poll writes the status, so faster polling overloads the API server on two cores.
 const (
-	polling      = 2
-	kedaCooldown = 4
+	polling      = 5
+	kedaCooldown = 10
 )
 
 func stabilised(triggers ...trigger) object {
@@ -23,7 +24,7 @@ func stabilised(triggers ...trigger) object {
 // interrupts as inactive, so its cooldown must outlast a few delayed polls.
 func editable(triggers ...trigger) object {
 	o := stabilised(triggers...)
-	o.cooldown = 20
+	o.cooldown = 25
 	return o
 }
 

@@ -85,7 +85,7 @@ func testPasswordChanges(t *testing.T) {
 func (w *workload) told(reason string) string {
 	w.T.Helper()
 	var all string
-	for deadline := time.Now().Add(kedaLimit); time.Now().Before(deadline); time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(kedaLimit); time.Now().Before(deadline); time.Sleep(2 * time.Second) {
 		events, err := env.cluster.Events(w.T.Context(), w.Namespace, "ScaledObject", scenario.Worker)
 		if err != nil {
 			w.T.Fatal(err)

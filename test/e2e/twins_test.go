@@ -33,7 +33,7 @@ type twinCase struct {
 func (c twinCase) active(value string) bool { return value != failure && value != "0" && !c.idle }
 
 // slots limits how many table cases load the control plane at once.
-var slots = make(chan struct{}, 12)
+var slots = make(chan struct{}, 10)
 
 // takeSlot makes a test parallel and waits for its turn.
 func takeSlot(t *testing.T) {

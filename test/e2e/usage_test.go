@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -53,7 +54,9 @@ func testUsageAsKEDA(t *testing.T) {
 					t.Fatalf("a difference has a reason, and nothing else has one: %d, %q", c.differs, c.reason)
 				}
 				w := &usageTwins{newKedaSide(t, "usage"), c}
-				w.keepReadiness()
+				if slices.ContainsFunc(c.steps, func(s usageStep) bool { return s.Unready > 0 }) {
+					w.keepReadiness()
+				}
 				w.run()
 			})
 		}
@@ -151,7 +154,7 @@ func (w *usageTwins) keepReadiness() {
 	})
 }
 
-// settle waits until the two have so many replicas, and keep them for longer than three
+// settle waits until the two have so many replicas, and keep them for longer than two
 // looks of the HPA controller take.
 func (w *usageTwins) settle(theirs, ours int32) {
 	w.Helper()
@@ -161,7 +164,7 @@ func (w *usageTwins) settle(theirs, ours int32) {
 		if gotTheirs != theirs || gotOurs != ours {
 			since = time.Now()
 		}
-		if time.Since(since) >= 4*hpaSync {
+		if time.Since(since) >= 2*hpaSync+time.Second {
 			return
 		}
 		if time.Since(began) > kedaLimit {

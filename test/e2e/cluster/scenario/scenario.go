@@ -20,14 +20,14 @@ import (
 )
 
 // Together runs scenarios in parallel. They mostly wait, but setting one up takes CPU, so
-// they start a second apart.
+// they start three seconds apart.
 func Together(t *testing.T, scenarios map[string]func(*testing.T)) {
 	t.Helper()
 	t.Run("scenarios", func(t *testing.T) {
 		for i, name := range slices.Sorted(maps.Keys(scenarios)) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				time.Sleep(time.Duration(i) * time.Second)
+				time.Sleep(time.Duration(i) * 3 * time.Second)
 				scenarios[name](t)
 			})
 		}
