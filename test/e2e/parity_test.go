@@ -68,19 +68,20 @@ func testTriggerAuthentication(t *testing.T, migrate migration) {
 	settleAt(8, time.Minute, w)
 }
 
+// testFallback makes reads fail but keeps Redis up: KEDA 2.21 applies no fallback while it
+// cannot connect its own redis scaler.
 func testFallback(t *testing.T, migrate migration) {
 	w := newWorkload(t, env.pair, 0)
 	w.Queue("jobs", 12)
-	w.Do("SAVE")
 	tr := w.keda("jobs")
 	tr.fields = map[string]any{"metricType": "AverageValue"}
 	o := polled(migrate(tr))
 	o.fields = map[string]any{"fallback": map[string]int{"failureThreshold": 3, "replicas": 7}}
 	w.apply(o)
 	settleAt(3, time.Minute, w)
-	w.Redis.Kill()
+	w.Do("ACL", "SETUSER", "default", "-@read", "-@scripting")
 	settleAt(7, time.Minute, w)
-	w.Redis.Restart()
+	w.Do("ACL", "SETUSER", "default", "+@all")
 	w.Await(3, time.Minute)
 }
 
