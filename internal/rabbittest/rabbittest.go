@@ -43,7 +43,7 @@ func Start(tb testing.TB) *Server {
 
 	env := append(installed.environment(dir), "ERL_EPMD_PORT="+freePort(tb), "RABBITMQ_DIST_PORT="+freePort(tb))
 	run := func(program string, args ...string) *child.Process {
-		cmd := exec.Command(filepath.Join(installed.bin, program), args...) //nolint:noctx // the unpacked server, which the cleanup kills
+		cmd := exec.Command(filepath.Join(installed.bin, program), args...)
 		cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, env, log, log
 		process, err := child.Start(cmd)
 		check(tb, err)
