@@ -23,6 +23,7 @@ type interceptors struct {
 func (i *interceptors) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (resp any, err error) {
 	defer i.ended(info.FullMethod, time.Now(), &err)
 	defer i.rescue(ctx, info.FullMethod, &err)
+	growStack(0)
 	ctx, cancel := context.WithTimeout(ctx, i.deadline)
 	defer cancel()
 	return handler(ctx, req)
@@ -46,4 +47,14 @@ func (i *interceptors) rescue(ctx context.Context, method string, err *error) {
 		i.logger.ErrorContext(ctx, "handler panicked", "method", method, "panic", cause, "stack", string(debug.Stack()))
 		*err = status.Error(codes.Internal, "internal error; see the scaler's log")
 	}
+}
+
+// growStack grows the call's new goroutine to a 16 KiB stack while few frames have to be
+// moved. Otherwise the stack doubles several times, last deep inside the Redis client.
+// The index keeps the compiler from removing the array.
+//
+//go:noinline
+func growStack(index int) byte {
+	var frame [8 << 10]byte
+	return frame[index]
 }

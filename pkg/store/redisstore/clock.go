@@ -21,7 +21,7 @@ var pipelinedLoadScript = func() script {
 func (s *Store) runLoad(ctx context.Context, key, version string) (any, error) {
 	if !s.pipelineTime.Load() {
 		reply, err := loadScript.run(ctx, s.client, key, version)
-		if !isReply(err) || !slices.Contains([]string{"ERR", "NOPERM"}, replyCode(err)) {
+		if err == nil || !isReply(err) || !slices.Contains([]string{"ERR", "NOPERM"}, replyCode(err)) {
 			return reply, err
 		}
 	}

@@ -54,7 +54,7 @@ func (once) NoRetry() bool { return true }
 // not know it has not run it, so the second call is the first to run.
 func (s script) run(ctx context.Context, client redis.UniversalClient, key string, args ...any) (any, error) {
 	reply, err := s.call(ctx, client, "evalsha", s.hash, key, args)
-	if redis.HasErrorPrefix(err, "NOSCRIPT") {
+	if err != nil && redis.HasErrorPrefix(err, "NOSCRIPT") {
 		reply, err = s.call(ctx, client, "eval", s.text, key, args)
 	}
 	return reply, err
@@ -108,7 +108,11 @@ func parseTime(reply any) (time.Time, error) {
 	}
 	var numbers [2]int64
 	for i, part := range parts {
-		n, err := strconv.ParseInt(fmt.Sprint(part), 10, 64)
+		text, ok := part.(string)
+		if !ok {
+			text = fmt.Sprint(part)
+		}
+		n, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {
 			return time.Time{}, fmt.Errorf("unexpected Redis response %v to TIME; expected seconds and microseconds", reply)
 		}
