@@ -176,7 +176,11 @@ var gcflags = regexp.MustCompile(`'-gcflags=[^']*'|-gcflags=\S*`)
 // build builds programs of cmd as the main module has them, and returns their paths.
 func build(t *testing.T, names ...string) map[string]string {
 	t.Helper()
-	dir := t.TempDir()
+	// With a fixed directory, go build links each program once for all tests.
+	dir, err := filepath.Abs("../../bin/chart-test")
+	if err != nil {
+		t.Fatal(err)
+	}
 	paths := map[string]string{}
 	for _, name := range names {
 		paths[name] = filepath.Join(dir, name)
