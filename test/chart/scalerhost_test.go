@@ -9,7 +9,7 @@ import (
 
 func TestScalerHostIsReachableAndConfined(t *testing.T) {
 	const name = "dashpot-scaler-host"
-	r, err := render(t, "--values="+setPath("native"), "--set=scaler.enabled=true,scalerHost.enabled=true")
+	r, err := render(t, "--set=redis.existingSecret=redis", "--values="+setPath("native"), "--set=scaler.enabled=true,scalerHost.enabled=true")
 	if err != nil {
 		t.Fatal(err)
 	}
