@@ -14,9 +14,8 @@ import (
 	"github.com/dashpot-project/dashpot/test/conformance/oracle"
 )
 
-// TestTheCureForAToleranceWorks takes counts that an HPA cannot reach, reads the YAML that
-// Explain prints beside such a decision, gives the HPA its tolerance, and asks upstream
-// again.
+// TestTheCureForAToleranceWorks checks that upstream reaches every count inside its
+// tolerance once the HPA has TransparentBehavior.
 func TestTheCureForAToleranceWorks(t *testing.T) {
 	const target algorithm.Milli = 1000
 	tried, cured := 0, 0
@@ -46,11 +45,11 @@ func TestTheCureForAToleranceWorks(t *testing.T) {
 	if tried == 0 {
 		t.Error("every count is within reach: nothing was tried")
 	}
-	t.Logf("counts out of reach: %d tried, %d within reach with the YAML that Explain prints", tried, cured)
+	t.Logf("counts out of reach: %d tried, %d within reach with TransparentBehavior", tried, cured)
 }
 
-// behaviorOf is the YAML of the condition SwallowedByTolerance, read as the API reads it:
-// an unknown field is an error.
+// behaviorOf checks that the decision advises a lower tolerance, and returns
+// TransparentBehavior. The message has no YAML, because older clusters reject the field.
 func behaviorOf(t *testing.T, d scaling.Decision) autoscalingv2.HorizontalPodAutoscalerBehavior {
 	t.Helper()
 	conditions := scaling.Explain(d).Conditions
@@ -58,9 +57,9 @@ func behaviorOf(t *testing.T, d scaling.Decision) autoscalingv2.HorizontalPodAut
 	if i < 0 {
 		t.Fatalf("no condition SwallowedByTolerance among %+v", conditions)
 	}
-	_, text, found := strings.Cut(conditions[i].Message, "\n")
-	if !found {
-		t.Fatalf("no YAML in %q", conditions[i].Message)
+	text := scaling.TransparentBehavior
+	if !strings.Contains(conditions[i].Message, "lower the tolerance") {
+		t.Fatalf("no advice in %q", conditions[i].Message)
 	}
 	var config struct {
 		Behavior autoscalingv2.HorizontalPodAutoscalerBehavior `json:"behavior"`
