@@ -20,6 +20,8 @@ var (
 
 	//go:embed static/chart.js
 	chartScript string
+	//go:embed static/parts.js
+	partsScript string
 	//go:embed static/chart.css
 	chartStyle string
 	//go:embed static/report.js
@@ -29,7 +31,9 @@ var (
 )
 
 // Script returns uPlot and the class StepChart, which draws the JSON form of Data.
-func Script() string { return "/*!\n" + libraryLicense + "*/\n" + libraryScript + chartScript }
+func Script() string {
+	return "/*!\n" + libraryLicense + "*/\n" + libraryScript + chartScript + partsScript
+}
 
 // Style returns the style sheet for a page with a chart.
 func Style() string { return libraryStyle + "\n" + chartStyle }
