@@ -24,9 +24,15 @@ type clusterFlags struct {
 }
 
 func addClusterFlags(cmd *cobra.Command) *clusterFlags {
+	return bindClusterFlags(cmd, clientcmd.FlagAPIServer)
+}
+
+// bindClusterFlags is addClusterFlags with another name for kubectl's --server.
+func bindClusterFlags(cmd *cobra.Command, serverFlag string) *clusterFlags {
 	c, rules := &clusterFlags{}, clientcmd.NewDefaultClientConfigLoadingRules()
 	cmd.Flags().StringVar(&rules.ExplicitPath, clientcmd.RecommendedConfigPathFlag, "", "Path to the kubeconfig file")
 	names := clientcmd.RecommendedConfigOverrideFlags("")
+	names.ClusterOverrideFlags.APIServer.LongName = serverFlag
 	names.Timeout.Default, names.Timeout.Description = "30s", "Timeout of each API request; 0 disables it"
 	clientcmd.BindOverrideFlags(&c.overrides, cmd.Flags(), names)
 	c.ClientConfig = clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &c.overrides)
