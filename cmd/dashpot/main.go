@@ -1,5 +1,5 @@
-// Command dashpot works with autoscaling manifests. Installed as kubectl-dashpot, it is a
-// kubectl plugin.
+// Command dashpot works with autoscaling manifests and explains decisions. Installed as
+// kubectl-dashpot, it is a kubectl plugin.
 package main
 
 import (

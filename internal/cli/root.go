@@ -44,9 +44,11 @@ func Run(ctx context.Context, argv []string, stdin io.Reader, stdout, stderr io.
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "dashpot",
-		Short: "Check autoscaling manifests and migrate them to Dashpot",
+		Short: "Check and migrate autoscaling manifests, and explain scaling decisions",
 		Example: `  dashpot lint -f manifests/
-  dashpot migrate -f manifests/ --diff`,
+  dashpot migrate -f manifests/ --diff
+  dashpot get -A
+  dashpot explain worker --at 03:12`,
 		Version:       "(devel)",
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -54,7 +56,7 @@ func newRoot() *cobra.Command {
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
 		root.Version = info.Main.Version
 	}
-	root.AddCommand(newGet(), newExplain())
+	root.AddCommand(newGet(), newExplain(), newUI())
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
 	})
