@@ -23,6 +23,11 @@ type column struct {
 // isExport recognizes the CSV of Dashpot's web page, whose rows are irregular and have no gaps between them.
 func (t *table) isExport() bool { return slices.Contains(t.names, "decided_replicas") }
 
+// hasOtherColumns reports whether the table has more than times.
+func (t *table) hasOtherColumns() bool {
+	return len(t.names) > 2 || len(t.names) == 2 && t.clockColumn < 0
+}
+
 // seriesColumn returns the column that names each row's series, or -1.
 func (t *table) seriesColumn(o *Options) (int, error) {
 	if o.SeriesColumn != "" {

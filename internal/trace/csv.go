@@ -56,8 +56,9 @@ func newCSVReader(t *table, o *Options) (*csvReader, error) {
 	c := &csvReader{
 		table: t, options: o, groups: map[string]int{},
 		times:  timeParser{table: t, options: o, zone: zone, order: o.DateOrder},
-		values: valueParser{table: t, mark: map[string]byte{"point": '.', "comma": ','}[o.DecimalMark]},
+		values: valueParser{table: t, columns: []int{t.timeColumn}, mark: map[string]byte{"point": '.', "comma": ','}[o.DecimalMark]},
 	}
+	c.times.values = &c.values
 	if t.timeColumn >= len(t.names) {
 		return nil, c.errWide(t.head[0])
 	}
@@ -180,7 +181,7 @@ func (c *csvReader) finish() (*Trace, error) {
 		return nil, err
 	}
 	if events {
-		if !c.options.Events && len(c.table.names) > 1 {
+		if !c.options.Events && c.table.hasOtherColumns() {
 			t.note("Each row was read as one event. Pass --column NAME to read a column as samples instead.")
 		}
 		return t, t.setEvents(sorted)
@@ -228,16 +229,13 @@ func (c *csvReader) areEvents(sorted []time.Duration, series []Series) (bool, er
 	intervals := intervalsOf(len(sorted), func(i int) time.Duration { return sorted[i] })
 	median, regular := typical(intervals)
 	repeats := len(sorted) - 1 - len(intervals)
-	if len(series) == 0 {
-		if len(c.table.names) > 1 && c.table.clockColumn < 0 || len(c.table.names) > 2 {
-			if c.table.isExport() || c.seriesColumn >= 0 || regular && repeats == 0 {
-				return false, fmt.Errorf("line %d: no column has load values: choose one of %s with --column, or pass --events if each row is one event",
-					line, list(c.table.names))
-			}
-		}
-		return true, nil
-	}
+	empty := slices.ContainsFunc(c.columns, func(c *column) bool { return c.name != "" && !c.excluded })
 	switch {
+	case len(series) == 0 && (empty || c.table.isExport() || c.seriesColumn >= 0 || c.table.hasOtherColumns() && regular && repeats == 0):
+		return false, fmt.Errorf("line %d: no column has load values: choose one of %s with --column, or pass --events if each row is one event",
+			line, list(c.table.names))
+	case len(series) == 0:
+		return true, nil
 	case len(o.Columns) > 0 || o.MaxGap > 0 || c.seriesColumn >= 0 || c.table.isExport() || regular || isJoined(series):
 		return false, nil
 	case len(series) == 1 && strings.EqualFold(series[0].Name, "value"):

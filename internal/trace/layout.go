@@ -30,6 +30,9 @@ func (t *table) findLayout(o *Options) error {
 	first := firstDataRow(all, anchor[0])
 	t.head, t.offset = all[first:], all[first].offset
 	t.header = findHeader(all[:first], anchor[0], t.width())
+	if commented := t.commentedHeader(); commented != nil && !slices.ContainsFunc(t.header, isTimeName) {
+		t.header = commented
+	}
 	t.names = slices.Clone(t.header)
 	if t.header == nil {
 		for i := range t.width() {
@@ -75,21 +78,44 @@ func (t *table) columnsOf(match func(string) bool) []int {
 // firstDataRow finds where the times of a column begin. A malformed time counts, so that it is reported.
 func firstDataRow(rows []row, column int) int {
 	first := slices.IndexFunc(rows, func(r row) bool { return isTime(r.cell(column)) })
-	// A title can contain a date. It then precedes the header.
-	for i := first + 1; i < min(first+5, len(rows)-1); i++ {
-		if isTimeName(rows[i].cell(column)) && isTime(rows[i+1].cell(column)) &&
-			!slices.ContainsFunc(rows[:first], func(r row) bool { return slices.Equal(r.cells, rows[i].cells) }) {
-			return i + 1
+	// A title can contain a date. A header then follows it.
+	for i := first; i < min(first+5, len(rows)-2) && !looksLikeData(rows[i]); i++ {
+		if isTimeName(rows[i+1].cell(column)) && isTime(rows[i+2].cell(column)) {
+			return i + 2
 		}
 	}
-	for first > 1 && !isTimeName(rows[first-1].cell(column)) && slices.ContainsFunc(rows[first-1].cells, isTime) &&
-		slices.ContainsFunc(rows[:first-1], func(r row) bool { return isTimeName(r.cell(column)) && len(r.cells) == len(rows[first].cells) }) {
-		first--
+	for i := first - 1; i > 0 && slices.ContainsFunc(rows[i].cells, isTime) && !isTimeName(rows[i].cell(column)); i-- {
+		if timeNames[strings.ToLower(rows[i-1].cell(column))] && len(rows[i-1].cells) == len(rows[first].cells) {
+			return i
+		}
 	}
-	if first > 0 && startsWithDigit(rows[first-1].cell(column)) {
+	for first > 0 && startsWithDigit(rows[first-1].cell(column)) && len(rows[first-1].cells) == len(rows[first].cells) {
 		first--
 	}
 	return first
+}
+
+// looksLikeData accepts a row with a time and a number.
+func looksLikeData(r row) bool {
+	i := slices.IndexFunc(r.cells, isTime)
+	return i >= 0 && slices.ContainsFunc(r.cells[i+1:], isTime)
+}
+
+// commentedHeader returns the comment directly above the data if it has a name for each column, as in "# time,jobs".
+func (t *table) commentedHeader() []string {
+	var comment string
+	for line := range strings.Lines(t.text[t.offset:]) {
+		if rest, ok := strings.CutPrefix(line, "#"); ok {
+			comment = rest
+		} else if strings.TrimSpace(line) != "" {
+			break
+		}
+	}
+	rows := (&table{text: comment, delimiter: t.delimiter}).readHead()
+	if len(rows) == 0 || len(rows[0].cells) != t.width() || !slices.ContainsFunc(rows[0].cells, isTimeName) {
+		return nil
+	}
+	return rows[0].cells
 }
 
 // findHeader picks the header among the rows above the data. A row of units or dashes may follow it.
@@ -103,7 +129,7 @@ func findHeader(rows []row, column, width int) []string {
 			return above.cells
 		}
 	}
-	if len(last.cells) == 1 && width > 1 {
+	if len(last.cells) == 1 && width > 1 && !timeNames[strings.ToLower(last.cells[0])] {
 		return nil
 	}
 	return last.cells
@@ -162,7 +188,7 @@ func words(name string) []string {
 // isTimeName accepts "Time (ms)", but not "response_time" or "requests per second".
 func isTimeName(name string) bool {
 	parts := words(name)
-	return len(parts) > 0 && timeNames[parts[0]]
+	return len(parts) > 0 && timeNames[parts[0]] && !startsWithDigit(name)
 }
 
 func startsWithDigit(s string) bool { return s != "" && isDigit(s[0]) }

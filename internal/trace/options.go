@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,6 +67,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.TimeZone, "time-zone", "", "`zone` of times without an offset, such as Europe/Berlin (default UTC)")
 	f.Var((*model.Duration)(&o.MaxGap), "max-gap",
 		"longest time between samples that is not missing data (default 1.5 intervals; no limit for irregular samples)")
+	f.Lookup("since").DefValue, f.Lookup("max-gap").DefValue = "7d", "0" // instead of "1w" and "0s"
 }
 
 // Given reports whether the user named a trace or Prometheus.
@@ -82,6 +84,8 @@ func (o *Options) Load(ctx context.Context, stdin io.Reader) (*Trace, error) {
 		return nil, errors.New("--query needs --prometheus URL")
 	case o.File == "":
 		return nil, errors.New("no trace: pass --trace FILE, or --prometheus URL with --query")
+	case o.Until != "" || cmp.Or(o.Since, defaultSince) != defaultSince || cmp.Or(o.Step, defaultStep) != defaultStep:
+		return nil, errors.New("--since, --until and --step need --prometheus: a --trace file is read whole")
 	case o.File == "-":
 		return Read(stdin, "standard input", *o)
 	}

@@ -52,7 +52,7 @@ func read(r io.Reader, o *Options) (*Trace, error) {
 	switch start := strings.TrimSpace(text); {
 	case start == "":
 		return nil, errors.New("the trace is empty")
-	case start[0] == '{' || strings.HasPrefix(start, "[{") || strings.HasPrefix(start, "[\n"):
+	case strings.HasPrefix(strings.TrimLeft(start, "[ \t\r\n"), "{"):
 		return readJSON(text, o)
 	case start[0] == '<':
 		return nil, errors.New("this is HTML or XML: a trace is CSV, TSV or Prometheus JSON")

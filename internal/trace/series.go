@@ -69,11 +69,18 @@ func (t *Trace) setSeries(series []Series, origin time.Duration, how sampling) e
 		spacings[i] = how.spacing(s.Samples)
 		t.Length = max(t.Length, s.Samples[len(s.Samples)-1].At+spacings[i].step)
 	}
-	if !slices.ContainsFunc(spacings, func(s spacing) bool { return s.step > 0 }) {
+	longest := slices.MaxFunc(spacings, func(a, b spacing) int { return cmp.Compare(a.step, b.step) })
+	if longest.step == 0 {
 		return errTooShort
 	}
 	if !slices.ContainsFunc(series, func(s Series) bool { return slices.ContainsFunc(s.Samples, Sample.present) }) {
 		return errors.New("all values are missing")
+	}
+	for i := range series {
+		if spacings[i].step == 0 { // One sample has no interval of its own.
+			spacings[i] = longest
+			t.Length = max(t.Length, series[i].Samples[0].At+longest.step)
+		}
 	}
 	for i := range series {
 		series[i].Samples = spacings[i].markGaps(series[i].Samples, t.Length)

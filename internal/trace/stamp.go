@@ -12,8 +12,9 @@ type stamp struct {
 	numbers [3]digits
 	count   int
 	// month is set if the month is a name.
-	month  time.Month
-	dotted bool
+	month time.Month
+	// dotted is a date such as 31.01.2024, and compact one such as 20240131.
+	dotted, compact bool
 
 	hasClock, hasSeconds             bool
 	hour, minute, second, nanosecond int
@@ -79,6 +80,7 @@ func (s *stamp) readNumber(text string) (rest string, ok bool) {
 	if d, rest := cutDigits(text, 8); d.length == 8 && s.count == 0 {
 		// 20240131 and 20240131T120000, but not a Unix time.
 		s.numbers, s.count = [3]digits{{d.value / 10000, 4}, {d.value / 100 % 100, 2}, {d.value % 100, 2}}, 3
+		s.compact = true
 		more, _ := cutDigits(rest, 7)
 		return rest, d.value >= 1990_01_01 && d.value < 2100_00_00 && s.numbers[1].value <= 12 && s.numbers[2].value <= 31 &&
 			(more.length == 0 || more.length == 4 || more.length == 6)
@@ -98,7 +100,7 @@ func (s *stamp) readNumber(text string) (rest string, ok bool) {
 func (s *stamp) readClock(text string) (rest string, ok bool) {
 	hour, rest := cutDigits(text, 2)
 	var minute, second, fraction digits
-	if startsWithDigit(rest) {
+	if s.compact && startsWithDigit(rest) {
 		minute, rest = cutDigits(rest, 2)
 		second, rest = cutDigits(rest, 2)
 	} else {
@@ -115,7 +117,9 @@ func (s *stamp) readClock(text string) (rest string, ok bool) {
 	}
 	s.hasClock, s.hasSeconds = true, second.length > 0
 	s.hour, s.minute, s.second, s.nanosecond = hour.value, minute.value, second.value, fraction.value
-	return rest, !startsWithDigit(rest) && s.minute < 60 && s.second <= 60
+	// A lone number after a date is a value, unless AM or PM follows.
+	complete := minute.length > 0 || strings.HasSuffix(strings.ToLower(rest), "m")
+	return rest, complete && !startsWithDigit(rest) && s.minute < 60 && s.second <= 60
 }
 
 func (s *stamp) readOffset(text string) (rest string, ok bool) {

@@ -47,12 +47,15 @@ func (r row) cell(i int) string {
 // newTable finds the delimiter, the header and the time column.
 func newTable(text string, o *Options) (*table, error) {
 	var first error
+	delimited := false
 	for _, delimiter := range delimiters(text) {
 		t := &table{text: text, delimiter: delimiter, clockColumn: -1}
 		t.head = t.readHead()
-		if delimiter != oneColumn && !splits(t.head) {
+		// Spaces separate cells only if nothing else does.
+		if delimiter != oneColumn && !splits(t.head) || delimiter == ' ' && delimited {
 			continue
 		}
+		delimited = delimited || delimiter != oneColumn
 		err := t.findLayout(o)
 		if err == nil {
 			return t, nil

@@ -78,6 +78,7 @@ type timeParser struct {
 	table   *table
 	options *Options
 	zone    *time.Location
+	values  *valueParser
 	// The fields below are learned from the rows.
 	kind     timeKind
 	order    string
@@ -86,7 +87,10 @@ type timeParser struct {
 	note     string
 }
 
-var errNotATime = errors.New("is not a time: write it as 2024-01-31T12:00:00Z, or choose another column with --time-column")
+var (
+	errNotATime   = errors.New("is not a time: write it as 2024-01-31T12:00:00Z, or choose another column with --time-column")
+	errOutOfRange = errors.New("is out of range for a time: check --time-unit and --time-column")
+)
 
 // parse returns an error that continues a sentence about text.
 func (p *timeParser) parse(text string) (at time.Duration, err error) {
@@ -95,7 +99,7 @@ func (p *timeParser) parse(text string) (at time.Duration, err error) {
 	if isStamp && s.hasDate() && (p.options.TimeUnit == "" || strings.Trim(text, "0123456789") != "") {
 		at, kind, err = p.date(&s)
 	} else if n, ok := parseCount(text); ok {
-		at, kind, err = p.number(n)
+		at, kind, err = p.number(text, n)
 	} else if isStamp {
 		kind = relativeTime
 		at, err = p.clock(&s)
@@ -184,7 +188,19 @@ func (p *timeParser) clock(s *stamp) (time.Duration, error) {
 	return at, nil
 }
 
-func (p *timeParser) number(n count) (time.Duration, timeKind, error) {
+func (p *timeParser) number(text string, n count) (time.Duration, timeKind, error) {
+	if n.unit == 0 && len(text) <= len("999,999") && strings.ContainsAny(text, ".,") {
+		// 1,200 depends on the file's decimal mark.
+		value, _, err := p.values.parse(text)
+		if err != nil {
+			return 0, "", err
+		}
+		whole, fraction := math.Modf(value)
+		if math.Abs(value) > lastEpoch {
+			return 0, "", errOutOfRange
+		}
+		n = count{whole: int64(whole), fraction: fraction}
+	}
 	if p.options.TimeUnit == excelUnit {
 		days := float64(n.whole) + n.fraction - excelEpoch
 		if days < 0 || days > lastEpoch/day.Seconds() {
@@ -202,7 +218,7 @@ func (p *timeParser) number(n count) (time.Duration, timeKind, error) {
 	}
 	seconds := (float64(n.whole) + n.fraction) * unit.Seconds()
 	if seconds > lastEpoch || seconds < -firstEpoch {
-		return 0, "", errors.New("is out of range for a time: check --time-unit and --time-column")
+		return 0, "", errOutOfRange
 	}
 	at := time.Duration(n.whole)*unit + time.Duration(math.Round(n.fraction*float64(unit)))
 	if seconds >= firstEpoch {
