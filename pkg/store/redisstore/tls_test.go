@@ -94,7 +94,10 @@ func TestTLSClusterThatAnnouncesIPs(t *testing.T) {
 		t.Fatal(err)
 	}
 	store := openWith(t, "rediss-cluster://localhost:"+port, Options{TLS: TLSOptions{file, file, file, ""}})
-	eventually(t, "Ready", func() error { return store.Ready(t.Context()) })
+	eventually(t, "the cluster serves its slots", func() error { // Ready does not wait for that
+		_, err := store.Load(t.Context(), jobs)
+		return err
+	})
 	mustIncrement(t, store, 1)
 	if node := nodeOf(t, store, store.redisKey(jobs)); node != "127.0.0.1:"+port {
 		t.Errorf("connected to %s; want the announced IP", node)
