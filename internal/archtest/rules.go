@@ -65,7 +65,7 @@ func Rules() []Rule {
 		{Package: "pkg/store/*", Imports: []string{breaker, scaling, algorithm, recent}, Outside: []string{redis}},
 		{Package: apis, Outside: []string{"k8s.io/apimachinery"}},
 		{
-			Package: "pkg/cluster/...", Imports: []string{scaling, decision, algorithm, apis, "pkg/policy", "internal/hpabehavior", metadata, recent},
+			Package: "pkg/cluster/...", Imports: []string{scaling, decision, algorithm, apis, "pkg/policy", "internal/hpabehavior", "internal/observed", metadata, recent},
 			Outside: []string{"k8s.io", "sigs.k8s.io/yaml", xsync},
 		},
 		{Package: "pkg/scalerhost", Imports: []string{scaling, algorithm}, Outside: []string{"google.golang.org/grpc", keda + "/pkg/scalers/externalscaler"}},

@@ -40,6 +40,8 @@ type hpa struct {
 	// does.
 	current int32
 	known   bool
+	// activity is nil for an HPA without external metrics.
+	activity *hpaActivity
 }
 
 // hpaMetric is one External metric.
@@ -80,6 +82,9 @@ func commonOf(h *autoscalingv2.HorizontalPodAutoscaler) hpa {
 		kept.tolerance = algorithm.Tolerance{Down: toleranceOf(b.ScaleDown), Up: toleranceOf(b.ScaleUp)}
 	}
 	kept.current, kept.known = currentOf(h.Status)
+	if len(externalMetrics(h)) > 0 {
+		kept.activity = newHPAActivity(h, kept.tolerance)
+	}
 	return kept
 }
 

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/dashpot-project/dashpot/internal/observed"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/informer"
 	"github.com/dashpot-project/dashpot/pkg/cluster/internal/triggerauth"
@@ -25,9 +26,9 @@ const (
 	kedaVersion   = "v1alpha1"
 	kindScaledJob = "ScaledJob"
 
-	pausedReplicasAnnotation = "autoscaling.keda.sh/paused-replicas"
-	pausedAnnotation         = "autoscaling.keda.sh/paused"
-	pausedScaleInAnnotation  = "autoscaling.keda.sh/paused-scale-in"
+	pausedReplicasAnnotation = observed.PausedReplicas
+	pausedAnnotation         = observed.Paused
+	pausedScaleInAnnotation  = observed.PausedScaleIn
 )
 
 // scaledObject is what is used of a ScaledObject, with KEDA's defaults filled in.
@@ -53,7 +54,8 @@ type scaledObject struct {
 	// paused says in words which annotation has stopped KEDA; empty if none has.
 	paused string
 	// staysUp: paused-scale-in keeps what runs.
-	staysUp bool
+	staysUp  bool
+	activity kedaActivity
 }
 
 // target is what a ScaledObject or an HPA scales.
@@ -112,6 +114,14 @@ type manifest struct {
 			Metadata   triggerManifest `json:"metadata"`
 		} `json:"triggers"`
 	} `json:"spec"`
+	Status statusManifest `json:"status"`
+}
+
+type statusManifest struct {
+	LastActiveTime   metav1.Time `json:"lastActiveTime"`
+	TriggersActivity map[string]struct {
+		IsActive bool `json:"isActive"`
+	} `json:"triggersActivity"`
 }
 
 // hpaSyncSeconds is the HPA controller's default sync period.
@@ -176,6 +186,7 @@ func newScaledObject(u *unstructured.Unstructured) *scaledObject {
 	so.companion = newCompanionObject(u, so.triggers)
 	so.paused = pausedBy(u.GetAnnotations())
 	so.staysUp = isSet(u.GetAnnotations(), pausedScaleInAnnotation)
+	so.activity = newKEDAActivity(&m, u.GetAnnotations())
 	return so
 }
 

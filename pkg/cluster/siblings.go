@@ -12,7 +12,6 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -40,12 +39,7 @@ type companionManifest struct {
 			Metadata map[string]string `json:"metadata"`
 		} `json:"triggers"`
 	} `json:"spec"`
-	Status struct {
-		LastActiveTime   metav1.Time `json:"lastActiveTime"`
-		TriggersActivity map[string]struct {
-			IsActive bool `json:"isActive"`
-		} `json:"triggersActivity"`
-	} `json:"status"`
+	Status statusManifest `json:"status"`
 }
 
 // newCompanionObject returns nil for an object without a companion trigger.

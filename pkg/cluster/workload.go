@@ -20,6 +20,7 @@ type workload struct {
 
 	// selector finds the workload's pods, written as in a query; empty if it finds none.
 	selector string
+	ready    int32
 }
 
 // replicas are a scale target's spec.replicas and status.replicas, as of a revision of the
@@ -40,15 +41,15 @@ func revisionOf(o metav1.Object) uint64 {
 }
 
 func newDeployment(d *appsv1.Deployment) *workload {
-	return &workload{informer.Identity(d), replicas{valueOr(d.Spec.Replicas, 1), d.Status.Replicas, revisionOf(d)}, selectorText(d.Spec.Selector)}
+	return &workload{informer.Identity(d), replicas{valueOr(d.Spec.Replicas, 1), d.Status.Replicas, revisionOf(d)}, selectorText(d.Spec.Selector), d.Status.ReadyReplicas}
 }
 
 func newStatefulSet(s *appsv1.StatefulSet) *workload {
-	return &workload{informer.Identity(s), replicas{valueOr(s.Spec.Replicas, 1), s.Status.Replicas, revisionOf(s)}, selectorText(s.Spec.Selector)}
+	return &workload{informer.Identity(s), replicas{valueOr(s.Spec.Replicas, 1), s.Status.Replicas, revisionOf(s)}, selectorText(s.Spec.Selector), s.Status.ReadyReplicas}
 }
 
 func newReplicaSet(r *appsv1.ReplicaSet) *workload {
-	return &workload{informer.Identity(r), replicas{valueOr(r.Spec.Replicas, 1), r.Status.Replicas, revisionOf(r)}, selectorText(r.Spec.Selector)}
+	return &workload{informer.Identity(r), replicas{valueOr(r.Spec.Replicas, 1), r.Status.Replicas, revisionOf(r)}, selectorText(r.Spec.Selector), r.Status.ReadyReplicas}
 }
 
 // selectorText is a selector as the scale subresource writes it. One that finds nothing,
