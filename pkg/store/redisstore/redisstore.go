@@ -62,6 +62,7 @@ func (o Options) withDefaults() Options {
 type Store struct {
 	client   redis.UniversalClient
 	pubsub   redis.UniversalClient // has a longer timeout
+	bulk     redis.UniversalClient // for Pipeline
 	instance string
 	timeout  time.Duration
 	decoded  *decoded
@@ -105,17 +106,17 @@ func Open(url string, o Options) (*Store, error) {
 }
 
 func newStore(t target, o Options) *Store {
-	pubsub := o
-	pubsub.Timeout = max(o.Timeout, pokeTimeout)
+	pubsub, bulk := o, o
+	pubsub.Timeout, bulk.Timeout = max(o.Timeout, pokeTimeout), max(o.Timeout, bulkTimeout)
 	return &Store{
-		client: t.connect(o), pubsub: t.connect(pubsub), instance: o.Instance, timeout: o.Timeout, log: o.Logger,
+		client: t.connect(o), pubsub: t.connect(pubsub), bulk: t.connect(bulk), instance: o.Instance, timeout: o.Timeout, log: o.Logger,
 		decoded: recent.New[string, *versioned](decodedFor), logged: recent.New[string, struct{}](time.Minute),
 	}
 }
 
 // Close closes all connections. A running Subscribe then fails to reconnect until
 // its context ends.
-func (s *Store) Close() error { return errors.Join(s.client.Close(), s.pubsub.Close()) }
+func (s *Store) Close() error { return errors.Join(s.client.Close(), s.pubsub.Close(), s.bulk.Close()) }
 
 // Load implements scaling.Store. Bytes that this release cannot read, a newer layout
 // included, count as no record, but have a version and can be swapped over: a lost
