@@ -30,6 +30,12 @@ sources:
   # -- Maximum concurrent requests from a Dashpot pod to one HTTP source. 0 means 32.
   maxConnections: 0
 
+history:
+  # -- How long decisions are kept for `dashpot explain` and the web page. Empty means `24h`, and `"0"` keeps none.
+  retention: ""
+  # -- Memory that the history may use, in Redis or else in the pod. 0 means 64 MiB.
+  maxMiB: 0
+
 # The Redis that stores scaling state. Set one of url, existingSecret and trial.enabled.
 # Without Redis, state is kept in memory and replicaCount must be 1.
 redis:

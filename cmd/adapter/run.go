@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
-	"github.com/dashpot-project/dashpot/internal/httpapi"
+	"github.com/dashpot-project/dashpot/internal/history"
 	"github.com/dashpot-project/dashpot/internal/process"
 	"github.com/dashpot-project/dashpot/pkg/cluster"
 	"github.com/dashpot-project/dashpot/pkg/delegate"
@@ -85,8 +85,9 @@ func (p parts) run(ctx context.Context) (err error) {
 	p.Log.Info("state store configured", "shared", records.Redis != nil, "instance", instance)
 
 	told := newReports(p.clients, p.policies, p.Log)
+	recorder := p.NewHistory(p.options.History, records, instance, p.observer)
 	evaluator := scaling.NewEvaluator(scaling.Options{
-		Source: p.Metrics.Source(p.triggers), Store: p.Metrics.Store(records), Observer: p.observer, OnDecision: p.onDecision(told),
+		Source: p.Metrics.Source(p.triggers), Store: p.Metrics.Store(records), Observer: p.observer, OnDecision: p.onDecision(told, recorder),
 		MaxPolicies: p.options.MaxPolicies, MaxPerNamespace: p.options.MaxPerNamespace, ForgetAfter: p.options.ForgetAfter,
 	})
 	defer process.Flush(ctx, evaluator, p.Log)
@@ -100,23 +101,25 @@ func (p parts) run(ctx context.Context) (err error) {
 		records.Check(),
 	)
 	p.Metrics.ShowPolicies(evaluator.Current)
-	p.Mux.Handle("/v1/", httpapi.New(p.options.Decisions, evaluator, nil, p.Log))
+	p.ServeDecisions(p.options.Decisions, evaluator, recorder, nil)
 
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return p.observer.Run(ctx) })
 	group.Go(func() error { return p.pods.Run(ctx) })
 	group.Go(func() error { return p.policies.Run(ctx) })
+	group.Go(func() error { return recorder.Run(ctx) })
 	group.Go(func() error { return p.lead(ctx, told, evaluator) })
 	group.Go(func() error { return server.Run(ctx, p.open) })
 	return group.Wait()
 }
 
 // onDecision tells a decision to all who want to know.
-func (p parts) onDecision(told reports) func(before, d *scaling.Decision) {
+func (p parts) onDecision(told reports, recorder *history.Recorder) func(before, d *scaling.Decision) {
 	return func(before, d *scaling.Decision) {
 		p.Metrics.Decided(d)
 		process.LogDecision(p.Log, before, d)
 		told.events.Report(d)
+		recorder.OnDecision(before, d)
 	}
 }
 

@@ -31,6 +31,11 @@ func aclUser(t *testing.T, name string) (rights []string) {
 	return strings.Fields(string(found[1]))
 }
 
+func withHistory(t *testing.T) []string {
+	t.Helper()
+	return append(aclUser(t, "dashpot"), aclUser(t, "dashpot-with-history")...)
+}
+
 // setUser makes a user at a server whose default user may do everything.
 func setUser(t *testing.T, admin *redis.Client, name string, rights ...string) {
 	t.Helper()
@@ -78,6 +83,7 @@ func TestRedisRights(t *testing.T) {
 	for _, user := range []string{"dashpot", "reader", "producer"} {
 		setUser(t, admin, user, aclUser(t, user)...)
 	}
+	setUser(t, admin, "dashpot", withHistory(t)...)
 	s := startScaler(t, "--redis-url=redis://dashpot:secret@"+server.Addr())
 	client := s.client()
 	ref := worker(server, "behavior", unlimited, "maxReplicaCount", "20", "username", "reader", "password", "secret")
@@ -99,9 +105,10 @@ func TestRedisRights(t *testing.T) {
 	if _, value := ask(t, client, ref); value != 8 {
 		t.Errorf("sends %v; want 8", value)
 	}
+	s.awaitHistory()
 	s.want("POST", "/v1/poke/shop/worker", 202, "shop/worker")
 	s.want("DELETE", "/v1/policies/shop/worker", 200, "forgotten")
-	if keys, err := admin.Keys(t.Context(), "dashpot:*").Result(); err != nil || len(keys) != 1 {
+	if keys, err := admin.Keys(t.Context(), "dashpot:{*").Result(); err != nil || len(keys) != 1 {
 		t.Errorf("records %v, error %v; want one", keys, err)
 	}
 	for _, more := range []map[string]string{
@@ -169,7 +176,7 @@ func refusals(t *testing.T, server *redistest.Server) {
 func TestRedisRightsInACluster(t *testing.T) {
 	t.Parallel()
 	cluster := redistest.StartCluster(t)
-	rights := append(aclUser(t, "dashpot"), aclUser(t, "dashpot-in-a-cluster")...)
+	rights := append(withHistory(t), aclUser(t, "dashpot-in-a-cluster")...)
 	var admins []*redis.Client
 	for _, node := range cluster.Nodes {
 		admin := redis.NewClient(&redis.Options{Addr: node.Addr()})
@@ -183,6 +190,7 @@ func TestRedisRightsInACluster(t *testing.T) {
 	if _, value := ask(t, s.client(), worker(server, "behavior", unlimited, "maxReplicaCount", "20")); value != 8 {
 		t.Errorf("sends %v; want 8", value)
 	}
+	s.awaitHistory()
 	s.want("POST", "/v1/poke/shop/worker", 202, "shop/worker")
 	s.end()
 	for _, admin := range admins {
@@ -204,7 +212,7 @@ func TestRedisRightsAtASentinel(t *testing.T) {
 		if server == group.Sentinel {
 			setUser(t, admin, "sentinel", aclUser(t, "dashpot-at-a-sentinel")...)
 		} else {
-			setUser(t, admin, "dashpot", aclUser(t, "dashpot")...)
+			setUser(t, admin, "dashpot", withHistory(t)...)
 		}
 		admins = append(admins, admin)
 	}
@@ -220,7 +228,7 @@ func TestRedisRightsAtASentinel(t *testing.T) {
 	}
 	until(t, "the record is stored at the new primary", func() bool {
 		ask(t, client, ref)
-		keys, err := admins[1].Keys(t.Context(), "dashpot:*").Result()
+		keys, err := admins[1].Keys(t.Context(), "dashpot:{*").Result()
 		role, roleErr := admins[1].Do(t.Context(), "role").Slice()
 		return err == nil && roleErr == nil && role[0] == "master" && len(keys) == 1
 	})

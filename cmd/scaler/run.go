@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/dashpot-project/dashpot/internal/httpapi"
+	"github.com/dashpot-project/dashpot/internal/history"
 	"github.com/dashpot-project/dashpot/internal/process"
 	"github.com/dashpot-project/dashpot/pkg/cluster"
 	"github.com/dashpot-project/dashpot/pkg/externalscaler"
@@ -68,8 +68,9 @@ func (p parts) run(ctx context.Context) (err error) {
 	p.Probes.Replace(p.view.check(), records.Check())
 
 	measured := p.Metrics.Source(p.triggers)
+	recorder := p.NewHistory(p.options.History, records, instance, p.view.observer)
 	evaluator := scaling.NewEvaluator(scaling.Options{
-		Source: measured, Store: p.Metrics.Store(records), Observer: p.view.view(), OnDecision: p.onDecision(),
+		Source: measured, Store: p.Metrics.Store(records), Observer: p.view.view(), OnDecision: p.onDecision(recorder),
 		MaxPolicies: p.options.MaxPolicies, MaxPerNamespace: p.options.MaxPerNamespace, ForgetAfter: p.options.ForgetAfter,
 	})
 	defer process.Flush(ctx, evaluator, p.Log)
@@ -80,7 +81,7 @@ func (p parts) run(ctx context.Context) (err error) {
 	watcher := watch.New(evaluator, measured, watching)
 	pokes := pokes{records.Redis, watcher}
 	p.Metrics.ShowPolicies(evaluator.Current)
-	p.Mux.Handle("/v1/", httpapi.New(p.options.Decisions, evaluator, pokes.send, p.Log))
+	p.ServeDecisions(p.options.Decisions, evaluator, recorder, pokes.send)
 	parser := externalscaler.Cached(policy.Parser{Sources: p.triggers}, p.options.MaxPolicies)
 	service := externalscaler.New(evaluator, parser, watcher, p.view.metrics())
 	if p.view.clients != nil {
@@ -92,6 +93,7 @@ func (p parts) run(ctx context.Context) (err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return p.view.run(ctx) })
 	group.Go(func() error { return p.view.tell(ctx) })
+	group.Go(func() error { return recorder.Run(ctx) })
 	group.Go(func() error { return pokes.listen(ctx) })
 	group.Go(func() error { return watcher.Run(ctx) })
 	group.Go(func() error { return kedaDoor.run(ctx) })
@@ -99,11 +101,12 @@ func (p parts) run(ctx context.Context) (err error) {
 }
 
 // onDecision tells a decision to all who want to know.
-func (p parts) onDecision() func(before, d *scaling.Decision) {
+func (p parts) onDecision(recorder *history.Recorder) func(before, d *scaling.Decision) {
 	return func(before, d *scaling.Decision) {
 		p.Metrics.Decided(d)
 		process.LogDecision(p.Log, before, d)
 		p.view.decided(d)
+		recorder.OnDecision(before, d)
 	}
 }
 

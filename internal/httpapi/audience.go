@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
@@ -32,6 +33,10 @@ func (a Audience) has(r *http.Request) bool {
 	}
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	return err == nil && peer.Addr().Unmap().IsLoopback() && localName(r.Host)
+}
+
+func (a Audience) denied(what string) error {
+	return fmt.Errorf("access to %s denied: --decisions is %s; with --decisions=local, use the dashpot command, or kubectl port-forward and connect to localhost", what, a)
 }
 
 // localName reports whether a server was called by a name that leads nowhere else. Behind

@@ -4,10 +4,12 @@
 //	GET    /v1/policies/NAMESPACE/NAME   latest decisions for one object, newest first
 //	DELETE /v1/policies/NAMESPACE/NAME   reset the object's scaling state
 //	POST   /v1/poke/NAMESPACE/NAME       read the object's triggers now
+//	GET    /v1/workloads                 summary of every workload
+//	GET    /v1/workloads/NAMESPACE/NAME  explanation of one, and its history below /history
 //
-// Errors have the body {"error": "..."}. Each Dashpot pod returns only its own decisions.
-// An Audience restricts /v1/policies. Any client may call /v1/poke, because it is rate
-// limited and only brings a scheduled read forward.
+// Errors have the body {"error": "..."}. /v1/policies has only this pod's decisions, and
+// /v1/workloads those of all pods. An Audience restricts both. Any client may call /v1/poke,
+// because it is rate limited and only brings a scheduled read forward.
 package httpapi
 
 import (
@@ -135,7 +137,7 @@ func (a *api) handle(pattern string, serve func(*http.Request) (int, any, error)
 func (a *api) private(serve func(*http.Request) (int, any, error)) func(*http.Request) (int, any, error) {
 	return func(r *http.Request) (int, any, error) {
 		if !a.audience.has(r) {
-			return 0, nil, problem{http.StatusForbidden, fmt.Errorf("access to /v1/policies denied: --decisions is %s; with --decisions=local, use kubectl port-forward and connect to localhost", a.audience)}
+			return 0, nil, problem{http.StatusForbidden, a.audience.denied("decisions")}
 		}
 		return serve(r)
 	}

@@ -50,6 +50,7 @@ type Options struct {
 	MaxPolicies, MaxPerNamespace int
 	// ForgetAfter is how long it remembers one that nobody asks about.
 	ForgetAfter time.Duration
+	History     HistoryOptions
 	TLS         TLSOptions
 	LogLevel    slog.Level
 	LogFormat   string
@@ -100,7 +101,8 @@ func NewFlags(program, server string, common *Options, out io.Writer) *Flags {
 	f.StringVar(&f.delegatesFile, "delegates-file", "", "YAML file that lists other external metrics adapters with their TLS settings, tokens and routing rules")
 	f.StringSliceVar(&f.allow, "allow-address", nil, "CIDR, IP or host pattern (10.0.0.0/8, 127.0.0.1, *.shop.svc, *) that triggers may connect to; overrides deny rules; repeatable")
 	f.StringSliceVar(&f.deny, "deny-address", nil, "CIDR, IP or host pattern that triggers may not connect to; loopback, link-local and cloud metadata addresses are denied by default; repeatable")
-	f.StringVar(&f.decisions, "decisions", string(httpapi.Local), "access to /v1/policies: local (loopback clients, such as kubectl port-forward), all or off")
+	f.StringVar(&f.decisions, "decisions", string(httpapi.Local), "access to decisions, their history and the web page: local (loopback clients, such as kubectl port-forward), all or off")
+	f.addHistory(&common.History)
 	f.IntVar(&common.MaxPolicies, "max-policies", 200_000, "maximum number of policies (Dashpot triggers and StabilizedMetrics) tracked")
 	f.IntVar(&common.MaxPerNamespace, "max-per-namespace", 0, "maximum number of policies, and of external-push streams, per namespace; 0 means no per-namespace limit")
 	f.DurationVar(&common.ForgetAfter, "forget-after", time.Hour, "evict a policy from memory after this long without a request (10m to 720h; must exceed pollingInterval and the HPA sync period); also extends the expiry of its Redis key")
@@ -176,6 +178,7 @@ func (f *Flags) Read(args []string, getenv func(string) string) error {
 	if formats := LogFormats(); !slices.Contains(formats, o.LogFormat) {
 		f.Problem("--log-format is %q; it must be %s", o.LogFormat, strings.Join(formats, " or "))
 	}
+	f.checkHistory(o.History)
 	f.checkConnections(o)
 	return nil
 }

@@ -174,7 +174,7 @@ func BenchmarkRestart(b *testing.B) {
 		before[i], err = s.metric(objects[i])
 		return errors.Join(err, d.client.Del(b.Context(), objects[i].Name).Err())
 	}).check(b)
-	waitFor(b, "all state to be stored", func() bool { return d.client.DBSize(b.Context()).Val() >= int64(len(objects)) })
+	waitFor(b, "all state to be stored", func() bool { return len(d.client.Keys(b.Context(), "dashpot:{*").Val()) >= len(objects) })
 	s.stop()
 	time.Sleep(time.Second) // the stored samples expire
 	began := time.Now()

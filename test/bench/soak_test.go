@@ -44,7 +44,7 @@ func BenchmarkSoak(b *testing.B) {
 		scalers[1+minute%2] = launch()
 	}
 	loaded := footprintOf(b, scalers[0])
-	keys := d.client.Keys(b.Context(), "dashpot:*").Val()
+	keys := d.client.Keys(b.Context(), "dashpot:{*").Val()
 	b.Logf("before: %+v; under load: %+v; %d Redis keys", before, loaded, len(keys))
 	if loaded.series <= before.series || len(keys) < len(objects) {
 		b.Errorf("want more metric series under load, and %d Redis keys", len(objects))

@@ -91,6 +91,12 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 - --scaler-host={{ include "dashpot.scalerHostDNSName" . }}:9091
 - --scaler-host-tls-dir=/etc/dashpot/scaler-host
 {{- end }}
+{{- with (.Values.history).retention | toString | trimPrefix "<nil>" }}
+- --history={{ . }}
+{{- end }}
+{{- with (.Values.history).maxMiB }}
+- --history-max-mib={{ int64 . }}
+{{- end }}
 {{- with (.Values.sources).timeout }}
 - --source-timeout={{ . }}
 {{- end }}

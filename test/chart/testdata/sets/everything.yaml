@@ -13,6 +13,7 @@ redis:
   connectTimeout: 5s
   tls: {existingSecret: redis-tls, certKey: tls.crt, keyKey: tls.key, serverName: redis.example}
 watchNamespaces: [shop, mail]
+history: {retention: 0, maxMiB: 128}
 sources: {timeout: 10s, maxResponseBytes: 134217728, maxConnections: 8}
 scaler:
   replicaCount: 3
