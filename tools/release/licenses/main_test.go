@@ -21,6 +21,20 @@ func TestCurrent(t *testing.T) {
 	}
 }
 
+func TestEmbeddedLibraries(t *testing.T) {
+	linked, err := linkedModules(t.Context(), "../../..", "./internal/chart")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text, err := page(linked); err != nil || !strings.Contains(text, "| uplot | v1.6.32 | MIT |") {
+		t.Errorf("got %v and\n%s\nwant a row for uplot", err, text)
+	}
+	unlicensed := linkedPackage{Dir: t.TempDir(), EmbedFiles: []string{"third_party/x/x.js"}}
+	if err := unlicensed.addEmbedded(map[string]module{}); err == nil || !strings.Contains(err.Error(), "LICENSE") {
+		t.Errorf("got %v; want an error about the missing LICENSE", err)
+	}
+}
+
 func TestPage(t *testing.T) {
 	const (
 		mit = "Copyright A\n\nPermission is hereby granted,\nfree of charge, to anybody"

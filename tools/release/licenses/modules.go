@@ -60,7 +60,9 @@ type linkedPackage struct {
 	Dir      string `json:"Dir"`
 	Standard bool   `json:"Standard"`
 	Root     string `json:"Root"`
-	Module   *struct {
+	// EmbedFiles are relative to Dir.
+	EmbedFiles []string `json:"EmbedFiles"`
+	Module     *struct {
 		Path    string `json:"Path"`
 		Version string `json:"Version"`
 		Dir     string `json:"Dir"`
@@ -69,7 +71,7 @@ type linkedPackage struct {
 }
 
 func list(ctx context.Context, source, arch string, programs []string) ([]linkedPackage, error) {
-	args := append([]string{"list", "-deps", "-json=Dir,Standard,Root,Module"}, programs...)
+	args := append([]string{"list", "-deps", "-json=Dir,Standard,Root,EmbedFiles,Module"}, programs...)
 	cmd := exec.CommandContext(ctx, "go", args...) //nolint:gosec // our own programs
 	var stdout, stderr bytes.Buffer
 	cmd.Dir, cmd.Stdout, cmd.Stderr = source, &stdout, &stderr
@@ -93,7 +95,7 @@ func list(ctx context.Context, source, arch string, programs []string) ([]linked
 // module's root.
 func (p linkedPackage) addTo(found map[string]module) error {
 	if p.Module != nil && p.Module.Main {
-		return nil
+		return p.addEmbedded(found)
 	}
 	// The library's packages have no module; those of golang.org/x that it has with it, too.
 	m, root, dir := module{path: standardLibrary}, p.Root, p.Root
@@ -122,6 +124,26 @@ func (p linkedPackage) addTo(found map[string]module) error {
 			name := strings.TrimPrefix(strings.TrimPrefix(filepath.Join(dir, e.Name()), root), string(filepath.Separator))
 			m.texts[filepath.ToSlash(name)] = string(text)
 		}
+	}
+	return nil
+}
+
+// addEmbedded adds the libraries that one of Dashpot's packages embeds from third_party/NAME.
+// Such a directory must have the files LICENSE and VERSION.
+func (p linkedPackage) addEmbedded(found map[string]module) error {
+	for _, file := range p.EmbedFiles {
+		below, ok := strings.CutPrefix(file, "third_party/")
+		if !ok {
+			continue
+		}
+		name, _, _ := strings.Cut(below, "/")
+		dir := filepath.Join(p.Dir, "third_party", name)
+		text, textErr := os.ReadFile(filepath.Join(dir, "LICENSE"))
+		version, versionErr := os.ReadFile(filepath.Join(dir, "VERSION"))
+		if err := errors.Join(textErr, versionErr); err != nil {
+			return fmt.Errorf("embedded library %s: %w", name, err)
+		}
+		found[name] = module{path: name, version: strings.TrimSpace(string(version)), texts: map[string]string{"LICENSE": string(text)}}
 	}
 	return nil
 }
