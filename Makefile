@@ -91,6 +91,11 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/actionlint ## Run the linters, including v
 	cd test/chart && GOFLAGS="$$GOFLAGS $(QUICK)" $(LINT)
 	$(TOOLS)/actionlint
 
+lint-web: bin/web/package.json ## Type-check and lint the scripts of the web page (needs npm)
+	bin/web/node_modules/.bin/tsc --checkJs --noEmit -p tools/web
+	bin/web/node_modules/.bin/oxlint -c tools/web/oxlint.json internal/chart/static internal/web/static
+	cd internal/chart/third_party/uplot && for file in uPlot.*; do cmp $$file $(CURDIR)/bin/web/node_modules/uplot/dist/$$file || exit; done
+
 verify: lint $(TOOLS)/controller-gen ## Lint, and check that go.mod and generated files are current
 	for module in $(MODULES); do $(GO) -C $$module mod tidy -diff || exit; done
 	rm -rf bin/generated
@@ -109,6 +114,11 @@ e2e: ## Run the end-to-end tests (SUITES selects directories of test/, ARGS adds
 
 chart-test: $(DASHPOT_HELM) ## Render the chart and install it into a real API server
 	cd test/chart && DASHPOT_HELM=$< $(E2E) $(QUICK) -parallel 4 . $(ARGS)
+
+test-browser: ## Test the web page in headless Chromium (installs it with apt-get if it is missing)
+	sudo=$$([ $$(id -u) = 0 ] || echo sudo); command -v chromium >/dev/null && command -v chromedriver >/dev/null || \
+		{ $$sudo apt-get update && $$sudo apt-get install -y --no-install-recommends chromium chromium-driver; }
+	$(E2E) ./test/browser $(ARGS)
 
 ##@ Checks on demand
 
@@ -204,6 +214,10 @@ $(TOOLS)/actionlint $(TOOLS)/cyclonedx-gomod $(TOOLS)/govulncheck: tools/release
 $(TOOLS)/helm: test/chart/go.mod
 $(TOOLS)/%:
 	cd $(<D) && $(GO) build $(QUICK) -ldflags=-s -o $@ $$($(GO) list tool | grep '/$*$$')
+
+bin/web/package.json: tools/web/package.json
+	mkdir -p $(@D) && cp $< $@
+	cd $(@D) && npm install --ignore-scripts --no-audit --no-fund || { rm package.json; exit 1; }
 
 $(REDIS_COMPAT)/redis/bin/redis-server:
 	micromamba create -qy -p $(REDIS_COMPAT)/redis --override-channels -c conda-forge redis-server=6.2

@@ -89,7 +89,7 @@ func (d *drawing) stroke(index int, line Line) string {
 	style := fmt.Sprintf(`fill="none" stroke-linejoin="round" stroke=%q`, d.colors[line.Name])
 	switch {
 	case len(steps(line.Points)) > plotWidth/4:
-		return style + ` stroke-width="1" stroke-opacity=".85"`
+		return style + ` stroke-width="1.25"`
 	case index == 0:
 		return style + ` stroke-width="2.5"`
 	}

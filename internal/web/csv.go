@@ -43,9 +43,13 @@ func csvRows(series explain.Series) [][]string {
 func csvHeader(triggers []string) []string {
 	header := []string{"time", "desired_replicas", "decided_replicas", "current_replicas"}
 	for i, trigger := range triggers {
-		name := csvText(trigger)
+		trigger = csvText(trigger)
+		if strings.HasSuffix(trigger, "_replicas") {
+			trigger += " value" // dashpot simulate skips columns of replicas
+		}
+		name := trigger
 		for n := 2; slices.Contains(header, name); n++ {
-			name = fmt.Sprintf("%s %d", csvText(trigger), n)
+			name = fmt.Sprintf("%s %d", trigger, n)
 		}
 		header = slices.Insert(header, 1+i, name)
 	}

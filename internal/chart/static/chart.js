@@ -120,10 +120,10 @@ class StepChart {
     const options = {
       width: this.#plots.clientWidth,
       height: last ? 210 : 150,
-      padding: [last ? 14 : 8, 20, last ? 0 : 8, 0],
+      padding: [8, 20, last ? 0 : 8, 0],
       legend: { show: false },
       cursor: { y: false, points: { show: false }, sync: { key: "time" }, drag: { setScale: false, dist: 4, click: () => {} } },
-      scales: { x: { time: !this.#elapsed }, y: { range: (_, low, high) => valueRange(low, high) } },
+      scales: { x: { time: !this.#elapsed }, y: { range: (plot) => valueRange(plot.data, this.#zoom ?? this.#whole) } },
       axes: [timeAxis(this.#elapsed, last), valueAxis()],
       series: [{}, ...panel.lines.map(seriesOf)],
       hooks: {
@@ -197,9 +197,9 @@ class StepChart {
       const x = plot.valToPos(marker.at, "x", true);
       if (!visible(x)) continue;
       ctx.beginPath();
-      ctx.moveTo(x - 4 * unit, bbox.top - 11 * unit);
-      ctx.lineTo(x + 4 * unit, bbox.top - 11 * unit);
-      ctx.lineTo(x, bbox.top - 4 * unit);
+      ctx.moveTo(x - 4 * unit, bbox.top);
+      ctx.lineTo(x + 4 * unit, bbox.top);
+      ctx.lineTo(x, bbox.top + 7 * unit);
       ctx.fill();
     }
     const chosen = this.#chosen === null ? NaN : plot.valToPos(this.#chosen, "x", true);

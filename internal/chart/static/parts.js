@@ -76,7 +76,7 @@ function seriesOf(line, index) {
   const dash = isDashed(line, index) ? (index % 2 ? [6, 3] : [2, 3]) : [];
   return {
     stroke: line.color,
-    width: line.at.length > 1000 ? 1 : index === 0 ? 2.5 : 1.5,
+    width: line.at.length > 200 ? 1.25 : index === 0 ? 2.5 : 1.5,
     dash: dash.map((length) => length * uPlot.pxRatio),
     points: { show: false },
     paths: stepPath,
@@ -105,12 +105,18 @@ function stepPath(plot, series, first, last) {
 }
 
 /**
- * @param {number | null} low
- * @param {number | null} high
+ * Spans 0 and the visible values, including one held from before, and leaves room for markers.
+ * @param {uPlot.AlignedData} data
+ * @param {[number, number]} visible
  * @returns {[number, number]}
  */
-function valueRange(low, high) {
-  return [Math.min(low ?? 0, 0), high !== null && high > 0 ? high * 1.08 : 1];
+function valueRange([times, ...lines], [from, to]) {
+  let [low, high] = [0, 0];
+  for (let i = 0; i < times.length && times[i] <= to; i++) {
+    if (times[i + 1] <= from) continue;
+    for (const values of lines) [low, high] = [Math.min(low, values[i] ?? 0), Math.max(high, values[i] ?? 0)];
+  }
+  return [low, (high || 1) * 1.12];
 }
 
 /** @returns {uPlot.Axis} */
@@ -148,8 +154,8 @@ function timeAxis(elapsed, labeled) {
   /** @type {(tick: number, step: number) => string} */
   const label = (tick, step) => {
     if (elapsed) return formatTime(tick, true);
-    const [date, time] = formatTime(tick, false).split(" ");
-    if (step >= 86400 || time === "00:00:00") return date;
+    const time = formatTime(tick, false).slice(11);
+    if (step >= 86400 || time === "00:00:00") return new Date(tick * 1000).toLocaleDateString("en", { month: "short", day: "numeric" });
     return step < 60 ? time : time.slice(0, 5);
   };
   return {

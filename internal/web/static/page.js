@@ -95,7 +95,7 @@
    * @param {string} [failure]
    */
   function showConnection(state, failure = "") {
-    const live = new URLSearchParams(location.search).get("at") ? "Connected" : "Live";
+    const live = new URLSearchParams(location.search).get("at") ? "Showing a past time" : "Live";
     required("#connection").className = state;
     setText(required("#connection"), { live, paused: "Paused while text is selected", lost: "Not updating" }[state]);
     required("#failure").hidden = !failure;
