@@ -29,7 +29,10 @@ func (s *server) csv(w http.ResponseWriter, r *http.Request) {
 
 func csvRows(series explain.Series) [][]string {
 	rows := [][]string{csvHeader(series.Triggers)}
-	for _, sample := range series.Samples {
+	for n, sample := range series.Samples {
+		if n+1 < len(series.Samples) && series.Samples[n+1].At.Equal(sample.At) {
+			continue // a trace has one row per time
+		}
 		row := []string{sample.At.UTC().Format(time.RFC3339Nano)}
 		for i := range series.Triggers {
 			row = append(row, csvNumber(valueOf(sample, i)))

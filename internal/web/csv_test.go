@@ -5,12 +5,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dashpot-project/dashpot/internal/explain"
 	"github.com/dashpot-project/dashpot/internal/trace"
 )
 
 func TestCSV(t *testing.T) {
 	r := newReader()
 	r.series.Triggers = []string{`list "a,b"`, "added later"}
+	r.series.Samples = slices.Insert(r.series.Samples, 0, explain.Sample{At: noon})
 	response := r.get("/ui/shop/worker/history.csv")
 	const want = `time,"list ""a,b""",added later,desired_replicas,decided_replicas,current_replicas
 2026-03-01T12:00:00Z,12.5,,3,2,0

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 	_ "time/tzdata" // the image may have no zone files
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/dashpot-project/dashpot/internal/explain"
 )
@@ -104,6 +106,12 @@ func group(decimal string) string {
 		decimal = decimal[:i] + "," + decimal[i:]
 	}
 	return decimal
+}
+
+func sentence(err error) string {
+	text := strings.TrimSuffix(err.Error(), ".") + "."
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + text[size:]
 }
 
 func stateName(state explain.State) string {

@@ -115,15 +115,11 @@ func (s *server) message(w http.ResponseWriter, r *http.Request, status int, m m
 
 // fail shows an error of the reader.
 func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
-	id := requestedID(r)
 	switch {
 	case errors.Is(err, explain.ErrNotFound):
-		s.message(w, r, http.StatusNotFound, message{
-			Title: "Workload not found",
-			Text:  fmt.Sprintf("Dashpot has no decision for %s/%s. Check the name, and that the object has a Dashpot trigger.", id.Namespace, id.Name),
-		})
+		s.message(w, r, http.StatusNotFound, message{Title: "Workload not found", Text: sentence(err)})
 	case errors.Is(err, explain.ErrAmbiguous):
-		s.chooseKind(w, r, id)
+		s.chooseKind(w, r, requestedID(r))
 	default:
 		s.logFailure(r, err)
 		s.message(w, r, http.StatusServiceUnavailable, message{

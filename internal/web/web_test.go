@@ -41,7 +41,7 @@ func newReader() *reader {
 				{At: noon.Add(time.Minute), Values: []*float64{nil}, Current: new(int32(2))},
 				{At: noon.Add(2 * time.Minute), Values: []*float64{new(1500.0)}, Current: new(int32(2))},
 			},
-			Changes: []explain.Change{{At: noon.Add(time.Minute + time.Microsecond), To: 2, Text: markup}},
+			Changes: []explain.Change{{At: noon.Add(time.Minute + time.Millisecond), To: 2, Text: markup}},
 		},
 	}
 }
@@ -63,7 +63,7 @@ func (r *reader) Explain(_ context.Context, id explain.ID, at time.Time, zone *t
 	case r.err != nil:
 		return explain.Report{}, r.err
 	case id.Name != worker.Name || !at.IsZero() && at.Before(noon):
-		return explain.Report{}, explain.ErrNotFound
+		return explain.Report{}, fmt.Errorf("%w for %s/%s", explain.ErrNotFound, id.Namespace, id.Name)
 	case id.Kind == "" && len(r.workloads) > 1:
 		return explain.Report{}, explain.ErrAmbiguous
 	}
@@ -141,7 +141,7 @@ func TestChartData(t *testing.T) {
 		t.Errorf("the chart has %v s; want it to reach the decision after an hour", view.Data.Length)
 	}
 	if m := view.Markers[0]; m.Text != markup || m.At != float64(noon.UnixMilli()+60_001)/1000 {
-		t.Errorf("the marker is %+v; want it in the millisecond after its change", m)
+		t.Errorf("the marker is %+v; want the time and text of its change", m)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestPastTimes(t *testing.T) {
 func TestFailures(t *testing.T) {
 	r := newReader()
 	want(t, r.get("/ui/shop"), http.StatusNotFound, "Page not found")
-	want(t, r.get("/ui/static/page.js?at=2026-03-01T11:00"), http.StatusNotFound, "no decision for static/page.js")
+	want(t, r.get("/ui/static/page.js?at=2026-03-01T11:00"), http.StatusNotFound, "No decision found for static/page.js.")
 	r.seriesErr = errors.New("redis is loading")
 	want(t, r.get("/ui/shop/worker"), http.StatusOK, "Asked for", "Cannot read the history: redis is loading")
 	r.workloads = append(r.workloads, explain.Summary{ID: explain.ID{Kind: "ScaledJob", Namespace: "shop", Name: "worker"}})

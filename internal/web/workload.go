@@ -44,7 +44,7 @@ func (s *server) workload(w http.ResponseWriter, r *http.Request) {
 	id, zone := requestedID(r), zone(r)
 	at, err := parseTime(r.URL.Query().Get("at"), zone)
 	if err != nil {
-		s.message(w, r, http.StatusBadRequest, message{Title: "Invalid time", Text: err.Error() + ".", Choices: []explain.ID{id}})
+		s.message(w, r, http.StatusBadRequest, message{Title: "Invalid time", Text: sentence(err), Choices: []explain.ID{id}})
 		return
 	}
 	view := workloadView{frame: frame{id.Namespace + "/" + id.Name, zone}, At: at, Chosen: -1}
@@ -76,7 +76,8 @@ func (v *workloadView) fill(report explain.Report, series explain.Series) {
 	v.Field = report.At.In(v.Zone).Format(fieldLayout)
 	if !v.At.IsZero() {
 		v.Field = v.At.In(v.Zone).Format(fieldLayout)
-		v.Chosen = slices.IndexFunc(v.Changes, func(c explain.Change) bool { return !c.At.After(v.At) })
+		// The reader explains the last decision of a second.
+		v.Chosen = slices.IndexFunc(v.Changes, func(c explain.Change) bool { return c.At.Unix() <= v.At.Unix() })
 	}
 	if len(series.Samples) == 0 {
 		return
@@ -90,10 +91,7 @@ func (v *workloadView) fill(report explain.Report, series explain.Series) {
 	}
 }
 
-// unixSeconds rounds up to the browser's milliseconds, so that a marker's time includes its change.
-func unixSeconds(t time.Time) float64 {
-	return float64(t.Add(time.Millisecond-1).UnixMilli()) / 1000
-}
+func unixSeconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1000 }
 
 // chartOf draws a series that has samples, at least up to the time of a decision.
 func chartOf(series explain.Series, decided time.Time) chart.Chart {
