@@ -20,8 +20,14 @@ type column struct {
 	example string
 }
 
+var exportedReplicas = []string{"desired_replicas", "decided_replicas", "current_replicas"}
+
 // isExport recognizes the CSV of Dashpot's web page, whose rows are irregular and have no gaps between them.
-func (t *table) isExport() bool { return slices.Contains(t.names, "decided_replicas") }
+func (t *table) isExport() bool {
+	return slices.ContainsFunc(t.names, func(name string) bool { return snakeCase(name) == "decided_replicas" })
+}
+
+func snakeCase(name string) string { return strings.ReplaceAll(strings.ToLower(name), " ", "_") }
 
 // hasOtherColumns reports whether the table has more than times.
 func (t *table) hasOtherColumns() bool {
@@ -56,14 +62,16 @@ func (t *table) valueColumns(selected []string, series int) ([]*column, error) {
 	if len(selected) > 0 {
 		return columns, nil
 	}
+	export := t.isExport()
 	for i, name := range t.names {
-		// Columns without a name are row numbers or come from trailing delimiters.
-		if i == t.timeColumn || i == t.clockColumn || i == series || name == "" && i < t.timeColumn || strings.HasSuffix(name, "_replicas") {
+		rowNumbers := name == "" && i < t.timeColumn
+		replicas := strings.HasSuffix(strings.ToLower(name), "_replicas") || export && slices.Contains(exportedReplicas, snakeCase(name))
+		if i == t.timeColumn || i == t.clockColumn || i == series || rowNumbers || replicas {
 			continue
 		}
 		if numbers, texts := t.countCells(i); numbers >= texts {
 			// An empty column of an export stays, so that the others keep their positions.
-			columns = append(columns, &column{index: i, name: name, optional: numbers == 0 && !t.isExport()})
+			columns = append(columns, &column{index: i, name: name, optional: numbers == 0 && (!export || name == "")})
 		}
 	}
 	return columns, nil

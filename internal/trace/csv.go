@@ -219,36 +219,6 @@ func (c *csvReader) usedSeries() ([]Series, error) {
 	return used, nil
 }
 
-// areEvents tells a list of events from samples. Both can have numeric columns, so it goes by the times of the rows,
-// and fails where those fit both.
-func (c *csvReader) areEvents(sorted []time.Duration, series []Series) (bool, error) {
-	o, line := c.options, c.table.head[0].line
-	if o.Events {
-		return true, nil
-	}
-	intervals := intervalsOf(len(sorted), func(i int) time.Duration { return sorted[i] })
-	median, regular := typical(intervals)
-	repeats := len(sorted) - 1 - len(intervals)
-	empty := slices.ContainsFunc(c.columns, func(c *column) bool { return c.name != "" && !c.excluded })
-	switch {
-	case len(series) == 0 && (empty || c.table.isExport() || c.seriesColumn >= 0 || c.table.hasOtherColumns() && regular && repeats == 0):
-		return false, fmt.Errorf("line %d: no column has load values: choose one of %s with --column, or pass --events if each row is one event",
-			line, list(c.table.names))
-	case len(series) == 0:
-		return true, nil
-	case len(o.Columns) > 0 || o.MaxGap > 0 || c.seriesColumn >= 0 || c.table.isExport() || regular || isJoined(series):
-		return false, nil
-	case len(series) == 1 && strings.EqualFold(series[0].Name, "value"):
-		return false, nil
-	case median > 0 && median < time.Second: // No metric is sampled this often at irregular times.
-		return true, nil
-	case len(sorted) < 20: // A scenario written by hand.
-		return false, nil
-	}
-	return false, fmt.Errorf("line %d: the rows are at irregular times, so they can be events or samples: pass --events if each row "+
-		"is one job or request, or --column %s if that column is a metric", line, quote(series[0].Name))
-}
-
 func (c *csvReader) noteColumns(t *Trace) {
 	used := map[int]bool{c.table.timeColumn: true, c.table.clockColumn: true, c.seriesColumn: true}
 	for _, column := range c.columns {

@@ -25,6 +25,11 @@ var shapes = []struct{ name, text, flags, want, note string }{
 	{"irregular", "seconds,a\n0,1\n10,2\n40,3\n400,4\n", "", "a: 0=1 10=2 40=3 400=4; end 430", "irregular"},
 	{"irregular with a limit", "seconds,a\n0,1\n10,2\n40,3\n400,4\n", "--max-gap 1m", "a: 0=1 10=2 40=3 100=NaN 400=4; end 430", "5m0s in 1 gap"},
 	{"export", export, "", "jobs: 0=0 15=12 30=NaN 45=15 345=3; idle: 0=NaN; end 360", `not used: "desired_replicas"`},
+	{
+		"export from a spreadsheet", replace(export, "_r", " R", "\n", ",\n"), "",
+		"jobs: 0=0 15=12 30=NaN 45=15 345=3; idle: 0=NaN; end 360", `not used: "desired Replicas"`,
+	},
+	{"replica counts", "seconds,a,ready_replicas\n0,1,2\n9,3,4\n", "", "a: 0=1 9=3; end 18", `not used: "ready_replicas"`},
 	{"export's replicas", export, "--column current_replicas", "current_replicas: 0=0 15=0 30=1 45=3 345=3; end 360", ""},
 	{"selection", "seconds,a,b,c\n0,1,2,3\n9,4,5,6\n", "--column C --column 2", "c: 0=3 9=6; a: 0=1 9=4; end 18", ""},
 	{"numeric names", "Time,200,500\n2024-03-15 10:00,1,2\n2024-03-15 10:01,3,4\n", "", "200: 0=1 60=3; 500: 0=2 60=4; end 120", ""},
@@ -88,6 +93,18 @@ func TestSparseIrregularRowsNeedAFlag(t *testing.T) {
 	}
 	if got := mustRead(t, text, "--column duration"); len(got.Series[0].Samples) != 30 {
 		t.Errorf("--column: %s", describe(got))
+	}
+}
+
+func TestIdenticalRowsOfALogAreNotMerged(t *testing.T) {
+	text := "seconds,status\n"
+	for i := range 30 {
+		text += fmt.Sprintf("%d,200\n", i/3)
+	}
+	_, err := Read(strings.NewReader(text), "requests.csv", Options{})
+	wantError(t, err, "20 of 30 rows", "--events", "--series-column")
+	if got := mustRead(t, text, "--events"); len(got.Events) != 30 {
+		t.Errorf("--events: %s", describe(got))
 	}
 }
 

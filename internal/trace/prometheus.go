@@ -63,16 +63,16 @@ func (o *Options) queryRange() (v1.Range, error) {
 			return v1.Range{}, fmt.Errorf("--until is %q: write it as 2024-01-31T12:00:00Z", o.Until)
 		}
 	}
-	switch points := since / step; {
+	switch points := int(since / step); {
 	case len(o.Queries) == 0:
 		return v1.Range{}, errors.New("--prometheus needs --query, such as --query 'sum(queue_length)'")
 	case step < time.Millisecond || points < 2:
 		return v1.Range{}, fmt.Errorf("--since %s must be at least twice --step %s", model.Duration(since), model.Duration(step))
-	case since > maxLength || int(points) > maxValues/len(o.Queries):
+	case since > maxLength || points > maxValues/len(o.Queries):
 		return v1.Range{}, fmt.Errorf("the limit is %d years and %d million values: shorten --since or raise --step", maxYears, maxValues/1_000_000)
 	default:
 		end = time.UnixMilli(end.UnixMilli() - end.UnixMilli()%step.Milliseconds())
-		return v1.Range{Start: end.Add(-(points - 1) * step), End: end, Step: step}, nil
+		return v1.Range{Start: end.Add(-time.Duration(points-1) * step), End: end, Step: step}, nil
 	}
 }
 
@@ -89,6 +89,7 @@ type headerClient struct {
 	header http.Header
 }
 
+// Do implements api.Client.
 func (c headerClient) Do(ctx context.Context, r *http.Request) (*http.Response, []byte, error) {
 	for name, values := range c.header {
 		r.Header[name] = values
@@ -128,7 +129,8 @@ func (o *Options) newRangeClient() (*rangeClient, error) {
 func (c *rangeClient) read(ctx context.Context, query string, whole v1.Range) (Series, error) {
 	series := Series{Name: query}
 	for chunk := whole; !chunk.Start.After(whole.End); chunk.Start = chunk.End.Add(whole.Step) {
-		chunk.End = chunk.Start.Add(min(chunkPoints-1, whole.End.Sub(chunk.Start)/whole.Step) * whole.Step)
+		steps := min(chunkPoints-1, int(whole.End.Sub(chunk.Start)/whole.Step))
+		chunk.End = chunk.Start.Add(time.Duration(steps) * whole.Step)
 		matrix, err := c.readChunk(ctx, query, chunk)
 		if err != nil {
 			return Series{}, err

@@ -36,21 +36,6 @@ func (t *Trace) note(format string, args ...any) {
 	t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 }
 
-// setEvents takes sorted times from any origin.
-func (t *Trace) setEvents(sorted []time.Duration) error {
-	first := sorted[0]
-	for i := range sorted {
-		sorted[i] -= first
-	}
-	last := sorted[len(sorted)-1]
-	if last == 0 {
-		return errTooShort
-	}
-	// The last event gets the mean interval, which keeps the rate of evenly spaced events.
-	t.Events, t.Length = sorted, last+max(1, last/time.Duration(len(sorted)-1))
-	return nil
-}
-
 // setSeries sorts the samples, makes their times relative to origin and marks the gaps.
 func (t *Trace) setSeries(series []Series, origin time.Duration, how sampling) error {
 	spacings := make([]spacing, len(series))
