@@ -19,17 +19,19 @@ import (
 // until is Unix time 1710496800.
 const until = "--until=2024-03-15T10:00:00Z"
 
+// startPrometheus returns a server and its address with credentials.
+func startPrometheus(t *testing.T) (server *prometest.Server, address string) {
+	t.Helper()
+	server = prometest.Start(t, prometest.WithBasicAuth())
+	return server, strings.Replace(server.URL(), "://", "://"+prometest.User+":"+prometest.Password+"@", 1)
+}
+
 func TestRealPrometheus(t *testing.T) {
-	server := prometest.Start(t, prometest.WithBasicAuth())
-	address := strings.Replace(server.URL(), "://", "://"+prometest.User+":"+prometest.Password+"@", 1)
-	load := func(t *testing.T, args ...string) (*Trace, error) {
-		t.Helper()
-		o := options(t, append([]string{"--prometheus", address}, args...)...)
-		return o.Load(t.Context(), nil)
-	}
+	server, address := startPrometheus(t)
 	mustLoad := func(t *testing.T, args ...string) *Trace {
 		t.Helper()
-		got, err := load(t, args...)
+		o := options(t, append([]string{"--prometheus", address}, args...)...)
+		got, err := o.Load(t.Context(), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,26 +73,29 @@ func TestRealPrometheus(t *testing.T) {
 		}
 		wantNote(t, got, "has data only from")
 	})
-	t.Run("errors", func(t *testing.T) {
-		for _, c := range []struct{ flags, want string }{
-			{"", "needs --query"},
-			{"--query=sum(", "parse error"},
-			{"--query=nothing", "no data from"},
-			{`--query=vector(1)or(label_replace(vector(2),"pod","a","",""))`, "sum()"},
-			{"--query=1 --since=10s", "at least twice"},
-			{"--query=1 --since=1y --step=100ms", "raise --step"},
-			{"--query=1 --until=today", "--until"},
-			{"--query=1 --prometheus-header=tenant", "Name: value"},
-			{"--query=1 --prometheus=prometheus:9090", "must be a URL"},
-			{"--query=1 --prometheus=" + server.URL(), "--prometheus-token-file"},
-			{"--query=1 --prometheus=" + address + "/api/v1", "base URL"},
-		} {
-			_, err := load(t, strings.Fields(c.flags)...)
-			if wantError(t, err, c.want); strings.Contains(fmt.Sprint(err), prometest.Password) {
-				t.Errorf("the error has the password: %v", err)
-			}
+}
+
+func TestRealPrometheusErrors(t *testing.T) {
+	server, address := startPrometheus(t)
+	for _, c := range []struct{ flags, want string }{
+		{"", "needs --query"},
+		{"--query=sum(", "parse error"},
+		{"--query=nothing", "no data from"},
+		{`--query=vector(1)or(label_replace(vector(2),"pod","a","",""))`, "sum()"},
+		{"--query=1 --since=10s", "at least twice"},
+		{"--query=1 --since=1y --step=100ms", "raise --step"},
+		{"--query=1 --until=today", "--until"},
+		{"--query=1 --prometheus-header=tenant", "Name: value"},
+		{"--query=1 --prometheus=prometheus:9090", "must be a URL"},
+		{"--query=1 --prometheus=" + server.URL(), "--prometheus-token-file"},
+		{"--query=1 --prometheus=" + address + "/api/v1", "base URL"},
+	} {
+		o := options(t, append([]string{"--prometheus", address}, strings.Fields(c.flags)...)...)
+		_, err := o.Load(t.Context(), nil)
+		if wantError(t, err, c.want); strings.Contains(fmt.Sprint(err), prometest.Password) {
+			t.Errorf("the error has the password: %v", err)
 		}
-	})
+	}
 }
 
 func TestHeadersWarningsAndFailureOfALaterChunk(t *testing.T) {
