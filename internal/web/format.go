@@ -29,6 +29,8 @@ var functions = template.FuncMap{
 	"number":   number,
 	"replicas": replicas,
 	"count":    func(n int) string { return group(strconv.Itoa(n)) },
+	"sentence": sentence,
+	"isCode":   isCode,
 	"state":    stateName,
 	"link":     func(id explain.ID) string { return link(id, "", time.Time{}) },
 	"linkAt":   func(id explain.ID, at time.Time) string { return link(id, "", at) },
@@ -108,8 +110,13 @@ func group(decimal string) string {
 	return decimal
 }
 
-func sentence(err error) string {
-	text := strings.TrimSuffix(err.Error(), ".") + "."
+// isCode reports whether a fix is YAML or a command.
+func isCode(fix string) bool {
+	return strings.Contains(fix, "\n") || strings.HasPrefix(fix, "kubectl ")
+}
+
+func sentence(text string) string {
+	text = strings.TrimSuffix(text, ".") + "."
 	first, size := utf8.DecodeRuneInString(text)
 	return string(unicode.ToUpper(first)) + text[size:]
 }

@@ -117,7 +117,7 @@ func (s *server) message(w http.ResponseWriter, r *http.Request, status int, m m
 func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
 	case errors.Is(err, explain.ErrNotFound):
-		s.message(w, r, http.StatusNotFound, message{Title: "Workload not found", Text: sentence(err)})
+		s.message(w, r, http.StatusNotFound, message{Title: "Workload not found", Text: sentence(err.Error())})
 	case errors.Is(err, explain.ErrAmbiguous):
 		s.chooseKind(w, r, requestedID(r))
 	default:

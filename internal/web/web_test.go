@@ -137,11 +137,16 @@ func TestChartData(t *testing.T) {
 	if values := view.Data.Panels[0].Lines[0].Values; len(values) != 3 || *values[0] != 12.5 || values[1] != nil {
 		t.Errorf("the metric has the values %v; want 12.5, a gap and 1500", values)
 	}
-	if view.Data.Length != 3600 {
-		t.Errorf("the chart has %v s; want it to reach the decision after an hour", view.Data.Length)
-	}
 	if m := view.Markers[0]; m.Text != markup || m.At != float64(noon.UnixMilli()+60_001)/1000 {
 		t.Errorf("the marker is %+v; want the time and text of its change", m)
+	}
+}
+
+func TestChartExtendsOnlyARecentSample(t *testing.T) {
+	for now, want := range map[time.Duration]float64{3 * time.Minute: 180, time.Hour: 120} {
+		if got := chartOf(newReader().series, noon.Add(now)).Data().Length; got != want {
+			t.Errorf("after %v the chart has %v s; want %v", now, got, want)
+		}
 	}
 }
 

@@ -11,6 +11,10 @@ import (
 	"github.com/dashpot-project/dashpot/internal/explain"
 )
 
+// currentFor is how long the chart extends the last sample to the present. The history has an
+// unchanged decision only once a minute.
+const currentFor = 2 * time.Minute
+
 type workloadView struct {
 	frame
 	ID explain.ID
@@ -44,7 +48,7 @@ func (s *server) workload(w http.ResponseWriter, r *http.Request) {
 	id, zone := requestedID(r), zone(r)
 	at, err := parseTime(r.URL.Query().Get("at"), zone)
 	if err != nil {
-		s.message(w, r, http.StatusBadRequest, message{Title: "Invalid time", Text: sentence(err), Choices: []explain.ID{id}})
+		s.message(w, r, http.StatusBadRequest, message{Title: "Invalid time", Text: sentence(err.Error()), Choices: []explain.ID{id}})
 		return
 	}
 	view := workloadView{frame: frame{id.Namespace + "/" + id.Name, zone}, At: at, Chosen: -1}
@@ -82,7 +86,7 @@ func (v *workloadView) fill(report explain.Report, series explain.Series) {
 	if len(series.Samples) == 0 {
 		return
 	}
-	v.Chart = &chartView{Data: chartOf(series, report.At).Data(), Markers: []marker{}}
+	v.Chart = &chartView{Data: chartOf(series, time.Now()).Data(), Markers: []marker{}}
 	for _, change := range series.Changes {
 		v.Chart.Markers = append(v.Chart.Markers, marker{unixSeconds(change.At), change.Text})
 	}
@@ -93,8 +97,8 @@ func (v *workloadView) fill(report explain.Report, series explain.Series) {
 
 func unixSeconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1000 }
 
-// chartOf draws a series that has samples, at least up to the time of a decision.
-func chartOf(series explain.Series, decided time.Time) chart.Chart {
+// chartOf draws a series that has samples.
+func chartOf(series explain.Series, now time.Time) chart.Chart {
 	start := series.Samples[0].At
 	line := func(name string, value func(explain.Sample) float64) chart.Line {
 		points := make([]chart.Point, len(series.Samples))
@@ -107,9 +111,9 @@ func chartOf(series explain.Series, decided time.Time) chart.Chart {
 	for i, trigger := range series.Triggers {
 		metrics.Lines = append(metrics.Lines, line(trigger, func(s explain.Sample) float64 { return valueOf(s, i) }))
 	}
-	c := chart.Chart{Start: start, Length: decided.Sub(start)}
-	if n := len(series.Changes); n > 0 {
-		c.Length = max(c.Length, series.Changes[n-1].At.Sub(start))
+	c := chart.Chart{Start: start}
+	if now.Sub(series.Samples[len(series.Samples)-1].At) < currentFor {
+		c.Length = now.Sub(start)
 	}
 	if len(metrics.Lines) > 0 {
 		c.Panels = append(c.Panels, metrics)

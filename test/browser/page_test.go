@@ -17,6 +17,10 @@ const (
 	names       = "[...document.querySelectorAll('tbody a')].map((a) => a.innerText).join(' ') + '.'"
 	metricValue = "`[${$('.numbers dd').innerText}]`"
 	chartValue  = "`[${$('.chart-key b').innerText}]`"
+	// newestMarker is the marker's offset from the center of the chart, and its time.
+	newestMarker = `(({data, markers}, at = markers.at(-1).at) =>
+		Math.round(((at - data.start) / data.length - 0.5) * $('.u-over').clientWidth) + ' ' + new Date(Math.round(at * 1000)).toISOString()
+	)(JSON.parse($('#chart-data').textContent))`
 )
 
 // TestPage is one visit: each step starts where the one before it ended.
@@ -121,7 +125,7 @@ func selection(t *testing.T, s *scaler, b *browser) {
 	b.screenshot("workload")
 }
 
-func pastTime(_ *testing.T, _ *scaler, b *browser) {
+func pastTime(t *testing.T, _ *scaler, b *browser) {
 	b.eval("[...document.querySelectorAll('.changes li')].find((li) => li.innerText.includes('to 8')).querySelector('a').focus()")
 	b.press(enter)
 	b.waitFor(metricValue, "[40]")
@@ -132,18 +136,24 @@ func pastTime(_ *testing.T, _ *scaler, b *browser) {
 	b.click(".decision .end")
 	b.waitFor(metricValue, "[60]")
 
-	// The newest marker is that of the step to 12 replicas.
-	var x int
-	fmt.Sscan(b.eval(`(({data, markers}) => Math.round(((markers.at(-1).at - data.start) / data.length - 0.5) * ($('.u-over').clientWidth - 4)))(
-		JSON.parse($('#chart-data').textContent))`), &x)
-	b.drag(".uplot:last-child .u-over", x, x)
-	b.waitForText("#when", "As of")
+	// The chart moves with each update, so a click may miss.
+	eventually(t, "a click on the newest marker", func() error {
+		var x int
+		var at string
+		fmt.Sscan(b.eval(newestMarker), &x, &at)
+		b.drag(".uplot:last-child .u-over", x+3, x+3)
+		if got := b.eval("new URLSearchParams(location.search).get('at')"); got != at {
+			return fmt.Errorf("got the time %s; want %s", got, at)
+		}
+		return nil
+	})
+	b.waitForText(".changes .marked", "to 12")
 
-	for field, want := range map[string]string{then: "40", "2020-01-01T00:00:01": "no decision from this time"} {
-		b.eval(fmt.Sprintf("($('#at').value = %q, $('.time button').focus())", field))
-		b.press(enter)
-		b.waitFor("$('.decision').innerText.replace(/.*/, '').replace(/\\d+:\\d+:\\d+/g, '')", want)
-	}
+	const submit = "($('#at').value = %q, $('.time button').click())"
+	b.eval(fmt.Sprintf(submit, then))
+	b.waitFor(metricValue, "[40]")
+	b.eval(fmt.Sprintf(submit, "2020-01-01T00:00:01"))
+	b.waitForText("#headline", "no decision from this time")
 	b.click(".decision .end")
 	b.waitFor(metricValue, "[60]")
 }

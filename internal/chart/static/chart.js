@@ -119,7 +119,7 @@ class StepChart {
     /** @type {uPlot.Options} */
     const options = {
       width: this.#plots.clientWidth,
-      height: last ? 210 : 150,
+      height: last ? 214 : 150,
       padding: [8, 20, last ? 0 : 8, 0],
       legend: { show: false },
       cursor: { y: false, points: { show: false }, sync: { key: "time" }, drag: { setScale: false, dist: 4, click: () => {} } },

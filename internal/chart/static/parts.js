@@ -76,7 +76,8 @@ function seriesOf(line, index) {
   const dash = isDashed(line, index) ? (index % 2 ? [6, 3] : [2, 3]) : [];
   return {
     stroke: line.color,
-    width: line.at.length > 200 ? 1.25 : index === 0 ? 2.5 : 1.5,
+    width: line.at.length > 200 ? 1.25 : index === 0 ? 3 : 1.5,
+    pxAlign: 0,
     dash: dash.map((length) => length * uPlot.pxRatio),
     points: { show: false },
     paths: stepPath,
@@ -93,9 +94,9 @@ function stepPath(plot, series, first, last) {
   let held = null;
   for (let i = Math.max(first - 1, 0); i <= Math.min(last + 1, plot.data[0].length - 1); i++) {
     // Browsers drop dashed lines that reach far outside the canvas.
-    const x = Math.round(Math.min(Math.max(plot.valToPos(plot.data[0][i], "x", true), 0), plot.ctx.canvas.width));
+    const x = Math.round(Math.min(Math.max(plot.valToPos(plot.data[0][i], "x", true), 0), plot.ctx.canvas.width)) + 0.5;
     const value = plot.data[series][i] ?? null;
-    const y = value === null ? null : Math.round(plot.valToPos(value, "y", true));
+    const y = value === null ? null : Math.round(plot.valToPos(value, "y", true)) + 0.5;
     if (held !== null) stroke.lineTo(x, held);
     if (y !== null && held === null) stroke.moveTo(x, y);
     else if (y !== null) stroke.lineTo(x, y);
@@ -160,7 +161,8 @@ function timeAxis(elapsed, labeled) {
   };
   return {
     ...axisStyle(),
-    size: labeled ? 26 : 0,
+    size: labeled ? 30 : 0,
+    gap: 9,
     space: 90,
     incrs: [1, 2, 5, 10, 15, 30, ...minutes.map((n) => n * 60)],
     values: (_plot, ticks, _axis, _space, step) => ticks.map((tick) => (labeled ? label(tick, step) : "")),

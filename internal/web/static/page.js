@@ -147,7 +147,7 @@
    * @param {string} url
    */
   function go(url) {
-    history.pushState(null, "", url);
+    if (url !== location.href) history.pushState(null, "", url);
     void refresh();
   }
 
