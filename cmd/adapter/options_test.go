@@ -23,7 +23,7 @@ func environment(values map[string]string) func(string) string {
 func TestParseDefaults(t *testing.T) {
 	got, err := parse(nil, environment(map[string]string{"POD_NAMESPACE": "dashpot"}), &bytes.Buffer{})
 	want := options{
-		Options:      process.Options{HTTPAddress: ":8080", LogLevel: slog.LevelInfo, LogFormat: "text", Decisions: httpapi.Local, TLS: process.TLSOptions{MinVersion: tls.VersionTLS13}, MaxPolicies: 200_000, ForgetAfter: time.Hour},
+		Options:      process.Options{HTTPAddress: ":8080", LogLevel: slog.LevelInfo, LogFormat: "text", Decisions: httpapi.Local, TLS: process.TLSOptions{MinVersion: tls.VersionTLS13}, MaxPolicies: 200_000, ForgetAfter: time.Hour, History: process.HistoryOptions{Retention: 24 * time.Hour, MaxMiB: 64}},
 		httpsAddress: ":6443", apiGroup: "external.metrics.k8s.io", namespace: "dashpot", leaseName: "dashpot-adapter",
 	}
 	want.Connections = got.Connections // tested in internal/process

@@ -58,7 +58,7 @@ func (s *situation) heldByKEDA() verdict {
 		finding: "KEDA's own cooldown delays scale to zero.", fix: "To reach zero sooner, lower spec.cooldownPeriod of the ScaledObject.",
 	}
 	if !v.until.IsZero() {
-		v.next = &Next{v.until, fmt.Sprintf("KEDA scales to zero at its first poll after %s.", s.clock(v.until))}
+		v.next = &Next{v.until, fmt.Sprintf("KEDA scales to zero at about %s.", s.clock(v.until))}
 	}
 	if hpa := s.heldByHPA(); s.Current > s.floor() && hpa.until.Before(v.until) { // the HPA acts first
 		return hpa

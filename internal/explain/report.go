@@ -156,8 +156,7 @@ type Step struct {
 
 // Next is the next change, provided that the metric value stays the same.
 type Next struct {
-	// At is zero if the time is unknown. The change happens at the first HPA sync or KEDA
-	// poll after it.
+	// At is zero if the time is unknown. The HPA acts at its first sync after it.
 	At time.Time `json:"at,omitzero"`
 	// Text is a sentence that includes the time.
 	Text string `json:"text"`

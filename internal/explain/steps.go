@@ -176,7 +176,7 @@ func (s *situation) cooldownText() string {
 	}
 	switch {
 	case s.native():
-	case s.KEDACooldownEnd.IsZero():
+	case s.KEDACooldownEnd.IsZero() || s.Flags.Has(history.Awake):
 		parts = append(parts, fmt.Sprintf("KEDA's cooldownPeriod is %d s", s.KEDACooldown))
 	default:
 		parts = append(parts, fmt.Sprintf("KEDA's %d s end at %s", s.KEDACooldown, s.clock(s.KEDACooldownEnd)))

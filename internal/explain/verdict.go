@@ -179,7 +179,7 @@ func (s *situation) cooldown() verdict {
 		next:    &Next{s.CooldownEnd, fmt.Sprintf("The HPA scales to zero at its first sync after %s.", s.clock(s.CooldownEnd))},
 	}
 	if !s.native() {
-		v.until = s.CooldownEnd.Add(time.Duration(s.KEDACooldown) * time.Second)
+		v.until = cmp.Or(s.KEDACooldownEnd, s.CooldownEnd.Add(time.Duration(s.KEDACooldown)*time.Second))
 		v.because = fmt.Sprintf("no trigger is active, and the %d s cooldown, followed by KEDA's %d s cooldownPeriod, has not ended", s.Cooldown, s.KEDACooldown)
 		v.next = &Next{v.until, fmt.Sprintf("Dashpot reports inactive at %s, and KEDA scales to zero at about %s.", s.clock(s.CooldownEnd), s.clock(v.until))}
 	}

@@ -141,12 +141,9 @@ func (r *Record) observe(w *observed.Workload) {
 	r.HPABehavior, r.Restraint, r.Ready = summarize(w.Behavior), w.Restraint, w.Ready
 	r.OtherReplicas, r.Other = w.Other.Replicas, w.Other.Name
 	r.Flags &^= OtherActive
-	r.KEDACooldownEnd = time.Time{}
-	if !r.Flags.Has(Awake) && r.Current > 0 {
-		r.KEDACooldownEnd = w.CooldownEnd
-		if w.OtherActive != "" {
-			r.Flags, r.Other = r.Flags|OtherActive, w.OtherActive
-		}
+	r.KEDACooldownEnd = r.kedaCooldownEnd(w)
+	if !r.Flags.Has(Awake) && r.Current > 0 && w.OtherActive != "" {
+		r.Flags, r.Other = r.Flags|OtherActive, w.OtherActive
 	}
 	if w.Job {
 		r.Current, r.Decided = Unknown, Unknown
@@ -157,6 +154,20 @@ func (r *Record) observe(w *observed.Workload) {
 			r.Current = w.Replicas
 		}
 	}
+}
+
+// kedaCooldownEnd predicts the poll at which KEDA scales to zero. Its cooldown starts at the last
+// poll before Dashpot's ends.
+func (r *Record) kedaCooldownEnd(w *observed.Workload) time.Time {
+	if r.Current <= 0 || w.LastActive.IsZero() || r.Polling <= 0 || r.Flags.Has(Awake) && r.CooldownEnd.IsZero() {
+		return time.Time{}
+	}
+	last := w.LastActive
+	if r.Flags.Has(Awake) && r.CooldownEnd.After(last) {
+		last = last.Add(r.CooldownEnd.Sub(last).Truncate(w.Polling))
+	}
+	polls := max(1, (r.KEDACooldown+r.Polling-1)/r.Polling)
+	return last.Add(time.Duration(polls*r.Polling) * time.Second)
 }
 
 // Paused reports whether an annotation stops KEDA altogether.

@@ -39,7 +39,7 @@ type Entry struct {
 	Ready, OtherReplicas int32
 	// Restraint is the window or scaling policy that the HPA itself applied.
 	Restraint algorithm.Reason
-	// KEDACooldownEnd is set while the workload is reported inactive.
+	// KEDACooldownEnd is when KEDA will scale to zero, if no trigger is active.
 	KEDACooldownEnd time.Time
 }
 

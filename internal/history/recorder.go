@@ -90,7 +90,7 @@ func (r *Recorder) OnDecision(before, d *decision.Decision) {
 func unchanged(a, b *decision.Decision) bool {
 	const beat = int64(Heartbeat / time.Second)
 	return a.At.Unix()/beat == b.At.Unix()/beat && a.Mode == b.Mode && a.Bounds == b.Bounds &&
-		a.Running == b.Running && a.Replicas == b.Replicas && a.Recommended == b.Recommended &&
+		a.Running == b.Running && a.Current == b.Current && a.Replicas == b.Replicas && a.Recommended == b.Recommended &&
 		a.Awake == b.Awake && a.Over == b.Over && a.Companion == b.Companion && a.Fallback == b.Fallback &&
 		a.Degraded == b.Degraded && a.Stale == b.Stale && a.Swallowed == b.Swallowed && a.Stranded == b.Stranded &&
 		(a.Err == nil) == (b.Err == nil) && (a.Held == nil) == (b.Held == nil) &&

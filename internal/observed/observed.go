@@ -20,8 +20,8 @@ type Workload struct {
 	// Pause is the KEDA annotation that pauses scaling, if any.
 	Pause   string
 	Polling time.Duration
-	// CooldownEnd is the end of KEDA's cooldownPeriod, or zero if no trigger was ever active.
-	CooldownEnd time.Time
+	// LastActive is KEDA's last poll that found a trigger active, or zero.
+	LastActive time.Time
 	// OtherActive names another trigger that is active.
 	OtherActive string
 

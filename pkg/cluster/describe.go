@@ -48,10 +48,7 @@ func (o *Observer) describeScaledObject(so *scaledObject, metric string) *observ
 		return ok && (isCompanion(metric) || strings.EqualFold(name, metric)) // a companion reads all of them
 	}
 	w := o.describeTarget(so.Namespace, so.target)
-	w.Pause, w.Polling = so.activity.pause, so.activity.polling
-	if last := so.activity.last; !last.IsZero() {
-		w.CooldownEnd = last.Add(so.cooldown)
-	}
+	w.Pause, w.Polling, w.LastActive = so.activity.pause, so.activity.polling, so.activity.last
 	if i := slices.IndexFunc(so.activity.active, func(name string) bool { return !own(name) }); i >= 0 {
 		w.OtherActive = so.activity.active[i]
 	}

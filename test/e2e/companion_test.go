@@ -160,10 +160,7 @@ func testCompanionFallback(t *testing.T) {
 	settleAt(3, time.Minute, w)
 	w.Do("SET", "jobs", "not a list")
 	settleAt(2, time.Minute, w)
-	pause := []byte(`{"metadata": {"annotations": {"autoscaling.keda.sh/paused-replicas": "0"}}}`)
-	if _, err := env.cluster.Dynamic.Resource(scaledObjects).Namespace(w.Namespace).Patch(t.Context(), scenario.Worker, types.MergePatchType, pause, metav1.PatchOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	w.pauseAt(0)
 	settleAt(0, time.Minute, w)
 }
 

@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
 	"github.com/dashpot-project/dashpot/pkg/scaling"
@@ -118,6 +120,15 @@ func (w *workload) apply(o object) {
 		w.T.Fatal(err)
 	}
 	if err := env.cluster.Apply(w.T.Context(), w.Namespace, string(manifest)); err != nil {
+		w.T.Fatal(err)
+	}
+}
+
+// pauseAt has KEDA hold a replica count.
+func (w *workload) pauseAt(replicas int) {
+	w.T.Helper()
+	patch := fmt.Appendf(nil, `{"metadata": {"annotations": {"autoscaling.keda.sh/paused-replicas": "%d"}}}`, replicas)
+	if _, err := env.cluster.Dynamic.Resource(scaledObjects).Namespace(w.Namespace).Patch(w.T.Context(), scenario.Worker, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 		w.T.Fatal(err)
 	}
 }
