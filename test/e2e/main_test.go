@@ -137,6 +137,7 @@ func TestScenarios(t *testing.T) {
 		"planted secrets":                    testPlantedSecrets,
 		"a password that changes":            testPasswordChanges,
 		"mutual TLS":                         testMutualTLS,
+		"command line":                       testCommandLine,
 		"job queue":                          testJobQueue,
 		"certificates rotate":                testRotation,
 		"parity: fallback":                   asKEDA(testFallback),

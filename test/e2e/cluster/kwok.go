@@ -17,9 +17,14 @@ const NodeName = "kwok-node-0"
 // startKwok starts the stand-in for kubelets, which makes the pods of its
 // node Ready at once.
 func (c *Cluster) startKwok(ctx context.Context) error {
+	if err := c.InstallCRDs(ctx, portForwardCRD); err != nil {
+		return err
+	}
 	args := []string{
 		"--kubeconfig=" + c.Kubeconfig(), "--manage-all-nodes=true",
-		"--server-address=" + local(c.ports.kwok),
+		// The API server sends port-forwards to the node's address.
+		"--server-address=" + local(c.ports.kwok), "--node-ip=127.0.0.1", fmt.Sprintf("--node-port=%d", c.ports.kwok),
+		"--enable-crds=PortForward",
 	}
 	for _, stage := range c.Binaries.KwokStages {
 		args = append(args, "--config="+stage)

@@ -17,6 +17,9 @@ import (
 // crds are the definitions of the adapter's objects, from the checkout's root.
 const crds = "charts/dashpot/crds/dashpot.dev_stabilizedmetrics.yaml"
 
+// namespace has the pods through which the dashpot command reaches the processes.
+const namespace = "dashpot"
+
 //go:embed pods.yaml
 var podsManifest string
 
@@ -94,7 +97,7 @@ func (s *session) startScalers(ctx context.Context, o options) error {
 		return err
 	}
 	s.replicas, s.scalerAddress = scalers.Replicas, scalers.Target()
-	return nil
+	return s.cluster.CreatePods(ctx, namespace, "scaler", s.replicas)
 }
 
 // startAdapters runs the adapter for HPAs.
@@ -110,7 +113,7 @@ func (s *session) startAdapters(ctx context.Context, o options) error {
 		return err
 	}
 	s.replicas = adapters.Replicas
-	return nil
+	return s.cluster.CreatePods(ctx, namespace, "adapter", s.replicas)
 }
 
 // build compiles one of this checkout's programs into bin, where the next start finds it.
