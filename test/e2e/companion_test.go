@@ -8,7 +8,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/dashpot-project/dashpot/internal/manifest"
 	"github.com/dashpot-project/dashpot/internal/migrate"
