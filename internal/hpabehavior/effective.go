@@ -57,3 +57,16 @@ func ReplicasAfter(down algorithm.Rules, bounds algorithm.Bounds, idle time.Dura
 	}
 	return replicas
 }
+
+// StepWait returns the longest time that a behavior, which may be nil, can delay a step down.
+// It is 0 if scale-down is disabled.
+func StepWait(b *autoscalingv2.HorizontalPodAutoscalerBehavior) time.Duration {
+	down, period := Effective(b).ScaleDown, syncPeriod
+	if down.Select == algorithm.SelectDisabled {
+		return 0
+	}
+	for _, p := range down.Policies {
+		period = max(period, p.Period)
+	}
+	return down.Window + period
+}

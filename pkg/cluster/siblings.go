@@ -91,11 +91,7 @@ func newCompanionHPA(h *autoscalingv2.HorizontalPodAutoscaler, metrics []hpaMetr
 	if !slices.ContainsFunc(metrics, func(m hpaMetric) bool { return isCompanion(m.name) }) {
 		return nil
 	}
-	var rules autoscalingv2.HPAScalingRules
-	if b := h.Spec.Behavior; b != nil && b.ScaleDown != nil {
-		rules = *b.ScaleDown
-	}
-	c := &companionHPA{opaque: hpabehavior.ScaleDownOverrides(h.Spec.Behavior), stepWait: stepWait(rules)}
+	c := &companionHPA{opaque: hpabehavior.ScaleDownOverrides(h.Spec.Behavior), stepWait: hpabehavior.StepWait(h.Spec.Behavior)}
 	for _, m := range h.Spec.Metrics {
 		if m.External == nil {
 			continue
@@ -112,23 +108,11 @@ func newCompanionHPA(h *autoscalingv2.HorizontalPodAutoscaler, metrics []hpaMetr
 	return c
 }
 
-// stepWait computes Siblings.StepWait.
-func stepWait(rules autoscalingv2.HPAScalingRules) time.Duration {
-	if rules.SelectPolicy != nil && *rules.SelectPolicy == autoscalingv2.DisabledPolicySelect {
-		return 0
-	}
-	period := int32(hpaSyncSeconds)
-	for _, p := range rules.Policies {
-		period = max(period, p.PeriodSeconds)
-	}
-	return time.Duration(valueOr(rules.StabilizationWindowSeconds, hpabehavior.DefaultDownWindow)+period) * time.Second
-}
-
 // observeSiblings completes the observation of a companion. Just after it was added, the
 // cached objects may not have it yet.
 func observeSiblings(obs *scaling.Observation, so *scaledObject, h *hpa) {
 	s := &obs.Siblings
-	s.Paused, s.StepWait = so.paused != "", stepWait(autoscalingv2.HPAScalingRules{})
+	s.Paused, s.StepWait = so.paused != "", hpabehavior.StepWait(nil)
 	if c := so.companion; c != nil {
 		s.None, s.Activity, s.CooldownLeft = c.alone, c.activity, max(0, time.Until(c.lastActive.Add(so.cooldown)))
 	}

@@ -1,0 +1,15 @@
+# KEDA alone, with its defaults. A list has only the waiting jobs.
+apiVersion: keda.sh/v1alpha1
+kind: ScaledObject
+metadata:
+  name: worker
+spec:
+  scaleTargetRef:
+    name: worker
+  maxReplicaCount: 50
+  triggers:
+  - type: redis
+    metadata:
+      address: redis.shop:6379
+      listName: bull:jobs:wait
+      listLength: "5"
