@@ -61,5 +61,6 @@ func newRoot() *cobra.Command {
 		return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
 	})
 	root.AddCommand(newMigrate(), newLint())
+	root.AddCommand(newSimulate(), newTune())
 	return root
 }

@@ -108,7 +108,7 @@ func (r *run) read(input int) (value float64, active bool) {
 	case WaitingAndRunning:
 		value = float64(q.waiting() + len(q.running))
 	case Rate:
-		value = float64(q.arrived-r.load.JobsBefore(r.now-time.Minute)) / min(max(r.now, time.Second), time.Minute).Seconds()
+		value = float64(q.arrived-r.load.JobsBefore(r.now-time.Minute+1)) / min(max(r.now, time.Second), time.Minute).Seconds()
 	default:
 		value = s.value
 	}

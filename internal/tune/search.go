@@ -21,7 +21,7 @@ var (
 		{Type: algorithm.PercentPolicy, Value: 25, Period: time.Minute},
 		{Type: algorithm.PodsPolicy, Value: 1, Period: time.Minute},
 	}
-	longerCooldowns = []time.Duration{5 * time.Minute, 15 * time.Minute}
+	longerCooldowns = []time.Duration{5 * time.Minute, 15 * time.Minute, time.Hour}
 )
 
 type search struct {

@@ -138,6 +138,7 @@ func TestScenarios(t *testing.T) {
 		"a password that changes":            testPasswordChanges,
 		"mutual TLS":                         testMutualTLS,
 		"command line":                       testCommandLine,
+		"simulate":                           testSimulate,
 		"job queue":                          testJobQueue,
 		"certificates rotate":                testRotation,
 		"parity: fallback":                   asKEDA(testFallback),

@@ -99,8 +99,7 @@ func FuzzParseLoad(f *testing.F) {
 	f.Add("60=240 120=0")
 	f.Add("0=1")
 	f.Fuzz(func(t *testing.T, samples string) {
-		// drawSVG divides by the last second.
-		if load, err := parseLoad(samples); err == nil && load[len(load)-1].second <= 0 {
+		if load, err := parseLoad(samples); err == nil && load.Length <= 0 {
 			t.Errorf("%q gives %v", samples, load)
 		}
 	})

@@ -3,15 +3,17 @@ package main
 import (
 	"errors"
 	"fmt"
+	"math"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
+	"time"
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/dashpot-project/dashpot/internal/chart"
+	"github.com/dashpot-project/dashpot/internal/trace"
 	"github.com/dashpot-project/dashpot/pkg/policy"
-	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
 
 var yamlBlock = regexp.MustCompile("(?ms)^ *```yaml\n(.*?)^ *```") //nolint:gocritic // with (?m), ^ starts a line
@@ -31,77 +33,63 @@ func (g generator) picture(args, page, preceding string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	p, err := g.lastExample(preceding)
+	example, target, err := g.lastExample(preceding)
 	if err != nil {
 		return "", err
 	}
-	replicas, demand, err := simulate(p, load)
+	changes, err := replay(example, load)
 	if err != nil {
+		return "", err
+	}
+	replicas, demand := chart.Line{Name: "replicas"}, chart.Line{Name: "metric value ÷ target"}
+	var steps []string
+	for _, c := range changes {
+		at := time.Duration(c.At)
+		replicas.Points = append(replicas.Points, chart.Point{At: at, Value: float64(c.Replicas)})
+		steps = append(steps, fmt.Sprintf("%d at %d:%02d", c.Replicas, at/time.Minute, at%time.Minute/time.Second))
+	}
+	for _, s := range load.Series[0].Samples {
+		demand.Points = append(demand.Points, chart.Point{At: s.At, Value: math.Ceil(s.Value / target)})
+	}
+	var svg strings.Builder
+	c := chart.Chart{Title: "Simulated replicas", Length: load.Length, Panels: []chart.Panel{{Lines: []chart.Line{replicas, demand}}}}
+	if err := chart.WriteSVG(&svg, c); err != nil {
 		return "", err
 	}
 	file := "docs/picture/" + name + ".svg"
-	g.files[file] = drawSVG(replicas, demand, load[len(load)-1].second)
-	var steps []string
-	for _, step := range replicas {
-		steps = append(steps, fmt.Sprintf("%d at %d:%02d", step.value, step.second/60, step.second%60))
-	}
+	g.files[file] = svg.String()
 	link, err := filepath.Rel(filepath.Dir(page), file)
 	return fmt.Sprintf("![Simulated replicas: %s.](%s)\n", strings.Join(steps, ", "), filepath.ToSlash(link)), err
 }
 
-func parseLoad(samples string) (load []point, err error) {
-	last := 0
+// parseLoad returns a trace that starts at 0.
+func parseLoad(samples string) (*trace.Trace, error) {
+	load := &trace.Trace{Series: []trace.Series{{Samples: []trace.Sample{{}}}}}
 	for sample := range strings.SplitSeq(samples, " ") {
-		var p point
-		if _, err := fmt.Sscanf(sample, "%d=%d", &p.second, &p.value); err != nil || p.second <= last {
+		var second, value int32
+		_, err := fmt.Sscanf(sample, "%d=%d", &second, &value)
+		at := time.Duration(second) * time.Second
+		if err != nil || at <= load.Length {
 			return nil, fmt.Errorf("invalid sample %q: write SECOND=VALUE, with increasing seconds above 0", sample)
 		}
-		load, last = append(load, p), p.second
+		load.Length, load.Series[0].Samples = at, append(load.Series[0].Samples, trace.Sample{At: at, Value: float64(value)})
 	}
 	return load, nil
 }
 
-func (g generator) lastExample(text string) (*scaling.Policy, error) {
-	var example spec
+// lastExample returns the only trigger of the last YAML block, and its target.
+func (g generator) lastExample(text string) (example spec, target float64, err error) {
 	if blocks := yamlBlock.FindAllStringSubmatch(text, -1); len(blocks) > 0 {
 		if err := yaml.Unmarshal([]byte(blocks[len(blocks)-1][1]), &example); err != nil {
-			return nil, err
+			return example, 0, err
 		}
 	}
 	if len(example.Triggers) != 1 {
-		return nil, errors.New("a picture must follow a YAML example with one trigger")
+		return example, 0, errors.New("a picture must follow a YAML example with one trigger")
 	}
 	p := policy.Parser{Sources: g.sources}.Parse(example.Triggers[0].Metadata)
-	return p, p.Invalid
-}
-
-// drawSVG uses mid-tone colors, which are readable on light and dark backgrounds.
-func drawSVG(replicas, demand []point, seconds int) string {
-	const left, width, bottom, height = 40, 570, 170, 130
-	peak := 1
-	for _, p := range slices.Concat(replicas, demand) {
-		peak = max(peak, p.value)
+	if p.Invalid != nil {
+		return example, 0, p.Invalid
 	}
-	x := func(second int) int { return left + second*width/seconds }
-	y := func(value int) int { return bottom - value*height/peak }
-
-	var svg strings.Builder
-	svg.WriteString(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 640 195" font-family="sans-serif" font-size="11" fill="#7d7d7d">` + "\n")
-	for value := 0; value <= peak; value += (peak + 4) / 5 {
-		fmt.Fprintf(&svg, `<path d="M%d %dh%d" stroke="#7d7d7d" stroke-opacity=".3"/>`, left, y(value), width)
-		fmt.Fprintf(&svg, `<text x="%d" y="%d" text-anchor="end">%d</text>`+"\n", left-6, y(value)+4, value)
-	}
-	for minute := 0; minute*60 <= seconds; minute += seconds/600 + 1 {
-		fmt.Fprintf(&svg, `<text x="%d" y="%d" text-anchor="middle">%d min</text>`+"\n", x(minute*60), bottom+17, minute)
-	}
-	line := func(legendX int, name, style string, points []point) {
-		fmt.Fprintf(&svg, `<text x="%d" y="18">%s</text><path fill="none" %s d="M%d 14h22M%d %d`, legendX+28, name, style, legendX, left, bottom)
-		for _, p := range points {
-			fmt.Fprintf(&svg, "H%dV%d", x(p.second), y(p.value))
-		}
-		fmt.Fprintf(&svg, "H%d\"/>\n", left+width)
-	}
-	line(left, "replicas", `stroke="#2f81f7" stroke-width="2.5"`, replicas)
-	line(left+110, "metric value ÷ target", `stroke="#d4730e" stroke-width="1.5" stroke-dasharray="5 3"`, demand)
-	return svg.String() + "</svg>\n"
+	return example, p.Triggers[0].Target.Float(), nil
 }
