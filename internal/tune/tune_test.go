@@ -7,26 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dashpot-project/dashpot/internal/manifest"
 	"github.com/dashpot-project/dashpot/internal/simulate"
 )
 
-// example returns the workloads of KEDA alone, the companion and a job queue source.
-func example(tb testing.TB, scale float64) ([]*simulate.Workload, *simulate.Load) {
-	tb.Helper()
-	files, err := simulate.ExampleFiles()
+func must[T any](value T, err error) T {
 	if err != nil {
-		tb.Fatal(err)
+		panic(err)
 	}
-	workloads, err := simulate.Find(tb.Context(), manifest.Objects(files), simulate.Assumptions{})
-	if err != nil {
-		tb.Fatal(err)
-	}
-	load, err := simulate.ArrivalLoad(simulate.ExampleTrace(), simulate.Arrivals{Scale: scale, JobDuration: 10 * time.Second, Concurrency: 4, Seed: 1})
-	if err != nil {
-		tb.Fatal(err)
-	}
-	return workloads, load
+	return value
 }
 
 // steady has a job of 10 s every second, and so needs 2.5 pods.
@@ -39,16 +27,10 @@ func steady(length time.Duration) *simulate.Load {
 }
 
 func TestSearchFindsTheOptimumWithoutSeeingTheRest(t *testing.T) {
-	workloads, _ := example(t, 0.001)
-	progress := 0.0
+	jobQueue := must(simulate.ExampleFiles())[2]
+	w, progress := must(simulate.Find(t.Context(), jobQueue.Objects, simulate.Assumptions{}))[0], 0.0
 	o := Options{Split: 40 * time.Minute, Progress: func(done, total int) { progress = float64(done) / float64(total) }}
-	search := func(load *simulate.Load) *Result {
-		r, err := Search(t.Context(), workloads[2], load, o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return r
-	}
+	search := func(load *simulate.Load) *Result { return must(Search(t.Context(), w, load, o)) }
 	load := steady(time.Hour)
 	r := search(load)
 	if v := r.Best.Validation; !r.Reached || v.Jobs.WaitP95 != 0 || math.Abs(v.ReplicaHours-1) > 1e-6 || progress != 1 {
@@ -88,22 +70,5 @@ func TestTargetsAreRoundAndAccepted(t *testing.T) {
 	}
 	if !slices.Equal(integers[:5], []float64{1, 2, 3, 4, 5}) {
 		t.Errorf("got %v", integers)
-	}
-}
-
-// BenchmarkSearch tunes on two days of over 200,000 jobs.
-func BenchmarkSearch(b *testing.B) {
-	workloads, load := example(b, 1)
-	for _, w := range workloads {
-		b.Run(w.Name, func(b *testing.B) {
-			for b.Loop() {
-				o := Options{MaxWait: 15 * time.Second, Split: 46*time.Hour + 5*time.Minute, Simulation: simulate.Options{Startup: 20 * time.Second}}
-				r, err := Search(b.Context(), w, load, o)
-				if err != nil {
-					b.Fatal(err)
-				}
-				b.ReportMetric(float64(r.Tried), "settings")
-			}
-		})
 	}
 }

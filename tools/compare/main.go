@@ -43,6 +43,7 @@ var rows = []struct {
 	{"KEDA, Redis list, tuned", list, true},
 	{"KEDA, SQS, defaults", inFlight, false},
 	{"KEDA, SQS, tuned", inFlight, true},
+	{"Dashpot, BullMQ, defaults", jobQueue, false},
 	{"Dashpot, BullMQ, tuned", jobQueue, true},
 }
 
