@@ -13,7 +13,7 @@ import (
 var examples embed.FS
 
 // ExampleFiles returns three manifests for one worker: KEDA alone, with the companion trigger,
-// and with a job queue source.
+// and with a job queue source. They have the same target and behavior.
 func ExampleFiles() ([]*manifest.File, error) {
 	var files []*manifest.File
 	for _, name := range []string{"keda.yaml", "companion.yaml", "job-queue.yaml"} {

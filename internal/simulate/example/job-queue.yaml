@@ -7,6 +7,11 @@ spec:
   scaleTargetRef:
     name: worker
   maxReplicaCount: 50
+  advanced:
+    horizontalPodAutoscalerConfig:
+      behavior:
+        scaleDown:
+          policies: [{type: Percent, value: 25, periodSeconds: 60}]
   triggers:
   - type: external-push
     metadata:

@@ -1,4 +1,4 @@
-# KEDA alone, with its defaults. A list has only the waiting jobs.
+# KEDA alone. A list has only the waiting jobs.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
@@ -7,6 +7,11 @@ spec:
   scaleTargetRef:
     name: worker
   maxReplicaCount: 50
+  advanced:
+    horizontalPodAutoscalerConfig:
+      behavior:
+        scaleDown:
+          policies: [{type: Percent, value: 25, periodSeconds: 60}]
   triggers:
   - type: redis
     metadata:
