@@ -18,9 +18,21 @@ import (
 	"google.golang.org/grpc"
 )
 
-// BenchmarkGetMetrics compares the scaler with a minimal gRPC handler, or with -against. The two
-// take short turns, so that other load on the machine affects both alike.
-func BenchmarkGetMetrics(b *testing.B) {
+// BenchmarkGetMetrics compares the scaler with a minimal gRPC handler, or with -against.
+func BenchmarkGetMetrics(b *testing.B) { compareThroughput(b, startBaseline) }
+
+// BenchmarkHistory compares the scaler with one that keeps no history.
+func BenchmarkHistory(b *testing.B) {
+	compareThroughput(b, func(b *testing.B, redisURL string) *server {
+		b.Helper()
+		return startScaler(b, thisCheckout, "--redis-url="+redisURL, "--instance=baseline", "--history=0")
+	})
+}
+
+// compareThroughput has the scaler and a baseline take short turns, so that other load on the
+// machine affects both alike. Every list changes in each turn.
+func compareThroughput(b *testing.B, baseline func(b *testing.B, redisURL string) *server) {
+	b.Helper()
 	for _, store := range []string{"memory", "redis"} {
 		b.Run(store, func(b *testing.B) {
 			d, url := startRedis(b), ""
@@ -28,15 +40,16 @@ func BenchmarkGetMetrics(b *testing.B) {
 				url = d.URL()
 			}
 			objects := d.objects(b, 100)
-			servers := [2]*server{startScaler(b, thisCheckout, "--redis-url="+url), startBaseline(b, url)}
+			servers := [2]*server{startScaler(b, thisCheckout, "--redis-url="+url), baseline(b, url)}
 			var seconds, cpu [2]float64
 			for i, s := range servers {
 				closedLoop(2*len(objects), 4, s.metrics(objects)).check(b)
 				cpu[i] = s.cpuSeconds(b)
 			}
 			const perTurn = 2000
-			turns := sized(50)
+			turns := sized(200)
 			for turn := range 2 * turns {
+				closedLoop(len(objects), 4, func(i int) error { return d.client.RPush(b.Context(), objects[i].Name, "job").Err() }).check(b)
 				i, began := (turn+1)/2%2, time.Now() // A B B A
 				closedLoop(perTurn, callers, servers[i].metrics(objects)).check(b)
 				seconds[i] += time.Since(began).Seconds()
