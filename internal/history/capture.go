@@ -163,8 +163,9 @@ func (r *Record) kedaCooldownEnd(w *observed.Workload) time.Time {
 		return time.Time{}
 	}
 	last := w.LastActive
-	if r.Flags.Has(Awake) && r.CooldownEnd.After(last) {
-		last = last.Add(r.CooldownEnd.Sub(last).Truncate(w.Polling))
+	// KEDA rounds that time down to the second, and a poll that coincides with the end comes after it.
+	if left := r.CooldownEnd.Sub(last) - time.Second; r.Flags.Has(Awake) && left > 0 {
+		last = last.Add(left.Truncate(w.Polling))
 	}
 	polls := max(1, (r.KEDACooldown+r.Polling-1)/r.Polling)
 	return last.Add(time.Duration(polls*r.Polling) * time.Second)

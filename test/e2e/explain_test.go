@@ -54,8 +54,11 @@ func (w *workload) awaitPredicted(report explain.Report, replicas int32) {
 	}
 	late := w.Await(replicas, time.Minute).Sub(report.Next.At)
 	w.T.Logf("%s: %d replicas %v after the predicted time", report.Cause, replicas, late.Round(100*time.Millisecond))
-	const rounding = time.Second
-	if late < -3*polling*time.Second || scenario.Full() && late.Abs() > hpaSync+rounding {
+	bound := hpaSync + time.Second // predictions are in whole seconds
+	if replicas == 0 {
+		bound = (polling + 1) * time.Second // KEDA takes this step
+	}
+	if late < -3*polling*time.Second || scenario.Full() && late.Abs() > bound {
 		w.T.Errorf("%d replicas %v after the time in %q", replicas, late, report.Next.Text)
 	}
 }
