@@ -33,14 +33,14 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} receives errors from Dashpot instead of metric values.` }}'
-        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
+        description: For the cause, run dashpot explain NAME -n NAMESPACE, or check the object's Events.
     - alert: DashpotPolicyHeld
       expr: max by (namespace, kind, name, record) (dashpot_policy_held) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
         summary: '{{ `{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has its replica count held because of a failure.` }}'
-        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
+        description: For the cause, run dashpot explain NAME -n NAMESPACE, or check the object's Events.
     - alert: DashpotStoreAway
       expr: max by (job) (dashpot_degraded_policies{dependency="store"}) > 0
       for: 5m
