@@ -114,8 +114,8 @@ func (r *Recorder) Run(ctx context.Context) error {
 			r.Flush(ctx, now)
 		case <-ctx.Done():
 			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushEvery)
-			defer cancel()
 			r.Flush(last, time.Now())
+			cancel()
 			return nil
 		}
 	}

@@ -94,6 +94,7 @@ func counts(w Workload) (replicas []int32) {
 
 func TestPodsShareOneHistory(t *testing.T) {
 	inBoth(t, func(t *testing.T, store Store) {
+		t.Helper()
 		pods := []*pod{newPod(store, DefaultBudget), newPod(store, DefaultBudget)}
 		for i, replicas := range []int32{1, 1, 4, 4, 8, 8} {
 			pods[i%2].serve(t, i, replicas, 40)
@@ -108,6 +109,7 @@ func TestPodsShareOneHistory(t *testing.T) {
 
 func TestChangingValuesDoNotDisplaceReplicaChanges(t *testing.T) {
 	inBoth(t, func(t *testing.T, store Store) {
+		t.Helper()
 		p := newPod(store, DefaultBudget)
 		p.serve(t, 0, 100, 500)
 		p.serve(t, 15, 101, 500)

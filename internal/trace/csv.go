@@ -184,7 +184,8 @@ func (c *csvReader) finish() (*Trace, error) {
 		if !c.options.Events && c.table.hasOtherColumns() {
 			t.note("Each row was read as one event. Pass --column NAME to read a column as samples instead.")
 		}
-		return t, t.setEvents(sorted)
+		err = t.setEvents(sorted)
+		return t, err
 	}
 	c.noteColumns(t)
 	err = t.setSeries(series, first, sampling{maxGap: c.options.MaxGap, held: c.table.isExport(), joined: len(series) > 1})

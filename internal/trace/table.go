@@ -70,7 +70,7 @@ func newTable(text string, o *Options) (*table, error) {
 // delimiters lists the candidates. The comma is late because it also occurs in numbers and dates.
 func delimiters(text string) []rune {
 	line, _, _ := strings.Cut(text, "\n")
-	if named, ok := strings.CutPrefix(strings.Trim(line, "\"\r"), "sep="); ok && len(named) == 1 && strings.Contains("\t;|,", named) {
+	if named, ok := strings.CutPrefix(strings.Trim(line, "\"\r"), "sep="); ok && len(named) == 1 && strings.ContainsAny(named, "\t;|,") {
 		return []rune{rune(named[0]), oneColumn}
 	}
 	return []rune{'\t', ';', '|', ',', oneColumn, ' '}

@@ -23,7 +23,8 @@ func (w *workload) report(pod int, at time.Time) (report explain.Report, err err
 	if err != nil {
 		return report, fmt.Errorf("%w: %s", err, body)
 	}
-	return report, json.Unmarshal([]byte(body), &report)
+	err = json.Unmarshal([]byte(body), &report)
+	return report, err
 }
 
 // awaitCause waits until both scalers explain a replica count by a cause.
