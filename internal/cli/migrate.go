@@ -33,7 +33,7 @@ const migrateExamples = `  # Preview the change, then make it
   dashpot migrate -f manifests/ --in-place
 
   # Migrate a ScaledObject in the cluster
-  dashpot migrate worker -n shop | kubectl apply -f -
+  dashpot migrate worker -n shop | kubectl replace -f -
 
   # Let Dashpot read the source, without applying its decisions yet
   dashpot migrate -f worker.yaml --mode replace --shadow
@@ -87,7 +87,7 @@ func (c *migrateCommand) validate(_ *cobra.Command, names []string) error {
 	case (len(names) == 0) == (len(c.paths) == 0):
 		return errors.New("give either -f before each file or directory, or the names of ScaledObjects in the cluster")
 	case c.inPlace && (len(names) > 0 || slices.Contains(c.paths, "-")):
-		return errors.New("--in-place needs files; to change the cluster, pipe the output to kubectl apply -f -")
+		return errors.New("--in-place needs files; to change the cluster, pipe the output to kubectl replace -f -")
 	case strings.Contains(strings.TrimPrefix(c.options.ScalerAuthentication, "ClusterTriggerAuthentication/"), "/"):
 		return errors.New("--scaler-authentication must be NAME or ClusterTriggerAuthentication/NAME")
 	case !offline.IsScalerAddress(c.options.ScalerAddress):

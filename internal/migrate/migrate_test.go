@@ -123,6 +123,14 @@ func TestToleranceNeedsBothVersions(t *testing.T) {
 	}
 }
 
+func TestReplaceSaysThatTheWindowDelaysZero(t *testing.T) {
+	const object = `{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: worker}, spec: {scaleTargetRef: {name: worker},
+  cooldownPeriod: 60, pollingInterval: 10, triggers: [{type: redis, metadata: {address: "redis.shop:6379", listName: jobs}}]}}`
+	if _, report := run(t, object, Options{Replace: true}); !strings.Contains(report, "about 320 s instead of 60 s") {
+		t.Error(report)
+	}
+}
+
 func TestValueAndFormulaGetNoBehavior(t *testing.T) {
 	plain := fixture(t, "../../examples/redis-list/keda.yaml")
 	formula := plain + "  advanced: {scalingModifiers: {formula: a}}\n"

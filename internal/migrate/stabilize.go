@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/dashpot-project/dashpot/internal/hpabehavior"
 	"github.com/dashpot-project/dashpot/internal/manifest"
 	"github.com/dashpot-project/dashpot/internal/offline"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
@@ -56,8 +57,10 @@ func (m *migration) stabilize() error {
 	if m.Shadow {
 		return nil
 	}
+	m.notef("the triggers now apply the behavior, so the HPA's own is set to allow any step at once")
 	if m.spec.ScalesToZero() {
 		m.object.Set(manifest.Int(kedaCooldown), "spec", "cooldownPeriod")
+		m.noteCooldown(kedaCooldown)
 	}
 	tolerance := m.supportsTolerance()
 	m.object.Set(transparent, manifest.BehaviorPath()...)
@@ -66,6 +69,18 @@ func (m *migration) stabilize() error {
 		m.object.Delete(manifest.BehaviorPath("scaleDown", "tolerance")...)
 	}
 	return nil
+}
+
+// noteCooldown says where the cooldown went, and whether scale to zero now takes longer.
+func (m *migration) noteCooldown(kedaCooldown int) {
+	moved := int(m.spec.CooldownPeriod) - kedaCooldown
+	if moved > 0 {
+		m.notef("cooldownPeriod %d is now %d in the triggers plus %d in spec; adjust comments and overlays that set it", m.spec.CooldownPeriod, moved, kedaCooldown)
+	}
+	if window := int(hpabehavior.Effective(m.spec.Advanced.HPA.Behavior).ScaleDown.Window.Seconds()); window > int(m.spec.CooldownPeriod) {
+		m.notef("scale to zero now waits for the %d s scale-down window, so it takes about %d s instead of %d s; "+
+			"to shorten that, set scaleDown.stabilizationWindowSeconds in the triggers' behavior", window, window+kedaCooldown, m.spec.CooldownPeriod)
+	}
 }
 
 func (m *migration) stabilizeTrigger(i int, t manifest.Trigger, cooldown int) (err error) {
