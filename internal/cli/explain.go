@@ -68,6 +68,9 @@ func (c *explainCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	defer dashpot.Close()
 	report, err := dashpot.Explain(cmd.Context(), id, c.at, time.Local)
+	if errors.Is(err, explain.ErrNotFound) && !c.at.IsZero() {
+		return err // it says when the history starts
+	}
 	if err != nil {
 		return withLookupHint(err, id)
 	}

@@ -30,8 +30,12 @@ func holding() explain.Report {
 			{Name: "formula", Text: "12.346 / 5 needs 3 replicas."},
 			{Name: "window", Text: "The highest recommendation of the last 300 s is 8, from 23:58:20 yesterday.", Decisive: true},
 		},
-		Next:     &explain.Next{Text: "Scales to 3 after 00:03:20."},
-		Findings: []explain.Finding{{Cause: explain.CauseHPAWindow, Text: "The HPA has its own window.", Fix: "Set:\nscaleDown:\n  stabilizationWindowSeconds: 0\n"}},
+		Next: &explain.Next{Text: "Scales to 3 after 00:03:20."},
+		Findings: []explain.Finding{
+			{Cause: explain.CauseHPAWindow, Text: "The HPA has its own window.", Fix: "Set:\nscaleDown:\n  stabilizationWindowSeconds: 0\n"},
+			{Cause: explain.CausePause, Text: "It is paused.", Fix: "kubectl annotate scaledobject worker -n shop autoscaling.keda.sh/paused-replicas-"},
+			{Cause: explain.CauseOtherTrigger, Text: "Another trigger is higher.", Fix: "Check it: kubectl describe hpa"},
+		},
 		Warnings: []string{"interval is ignored"},
 		Changes:  []explain.Change{{At: at.Add(-time.Hour), Text: "Scaled from 1 to 8."}},
 	}
@@ -126,7 +130,7 @@ func TestReportLayout(t *testing.T) {
 	const want = `Holding 8 replicas until 00:03:20: the 300 s scale-down window still contains a
 recommendation of 8.
 
-ScaledObject shop/worker at 2026-12-25 00:01:00 UTC:
+Decision for ScaledObject shop/worker at 2026-12-25 00:01:00 UTC
   formula    12.346 / 5 needs 3 replicas.
 > window     The highest recommendation of the last 300 s is 8, from 23:58:20
              yesterday.
@@ -139,6 +143,11 @@ Findings:
     Fix: Set:
          scaleDown:
            stabilizationWindowSeconds: 0
+  - It is paused.
+    Fix: kubectl annotate scaledobject worker -n shop autoscaling.keda.sh/paused-replicas-
+  - Another trigger is higher.
+    Fix: Check it:
+         kubectl describe hpa
 
 Warnings:
   - interval is ignored

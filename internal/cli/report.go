@@ -14,7 +14,7 @@ import (
 func printReport(w io.Writer, r explain.Report, loc *time.Location) {
 	printWrapped(w, "", r.Headline)
 	fmt.Fprintln(w)
-	printWrapped(w, "", fmt.Sprintf("%s %s/%s at %s:", r.Kind, r.Namespace, r.Name, r.At.In(loc).Format(time.DateTime+" MST")))
+	printWrapped(w, "", fmt.Sprintf("Decision for %s %s/%s at %s", r.Kind, r.Namespace, r.Name, r.At.In(loc).Format(time.DateTime+" MST")))
 	for _, step := range r.Steps {
 		mark := " "
 		if step.Decisive {
@@ -46,14 +46,19 @@ func printSection[T any](w io.Writer, title string, items []T, printItem func(T)
 	}
 }
 
-// printFinding wraps only the first line of a fix. The others are YAML to copy.
+// printFinding does not wrap what users copy from a fix: a kubectl command, and the YAML after
+// the first line.
 func printFinding(w io.Writer, f explain.Finding) {
 	printWrapped(w, "  - ", f.Text)
 	if f.Fix == "" {
 		return
 	}
-	lines := strings.Split(strings.TrimRight(f.Fix, "\n"), "\n")
-	printWrapped(w, "    Fix: ", lines[0])
+	lines := strings.Split(strings.ReplaceAll(strings.TrimRight(f.Fix, "\n"), " kubectl ", "\nkubectl "), "\n")
+	if strings.HasPrefix(lines[0], "kubectl ") {
+		fmt.Fprintln(w, "    Fix: "+printable(lines[0]))
+	} else {
+		printWrapped(w, "    Fix: ", lines[0])
+	}
 	for _, line := range lines[1:] {
 		fmt.Fprintln(w, "         "+printable(line))
 	}

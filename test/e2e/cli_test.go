@@ -49,7 +49,13 @@ func testCommandLine(t *testing.T) {
 	const row = `worker +37 +5 +8 +8 +Steady`
 	w.awaitOutput("get", row)
 	w.awaitOutput("get -A", w.Namespace+" +"+row)
-	w.awaitOutput("explain so/worker", `(?s)8 replicas.*ScaledObject `+w.Namespace+`/worker at .*formula`)
+	w.awaitOutput("explain so/worker", `(?s)8 replicas.*`+w.Namespace+`/worker.*> formula`)
+
+	// An administrator gets a WebSocket. The viewer below may not, and falls back to SPDY.
+	metrics, err := env.cluster.Client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
+	if err != nil || !strings.Contains(string(metrics), `apiserver_stream_tunnel_requests_total{code="101"}`) {
+		t.Errorf("the API server counted no port-forward over WebSocket (error: %v)", err)
+	}
 
 	w.awaitOutput("get --as viewer", `(?s)^error: .*cannot list resource "pods".*--dashpot-namespace`)
 	for _, step := range []struct {
