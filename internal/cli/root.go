@@ -56,11 +56,9 @@ func newRoot() *cobra.Command {
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
 		root.Version = info.Main.Version
 	}
-	root.AddCommand(newGet(), newExplain(), newUI())
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
 	})
-	root.AddCommand(newMigrate(), newLint())
-	root.AddCommand(newSimulate(), newTune())
+	root.AddCommand(newGet(), newExplain(), newUI(), newMigrate(), newLint(), newSimulate(), newTune())
 	return root
 }

@@ -135,9 +135,20 @@ func (c *streamConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (c *streamConn) Close() error                     { return c.tunnel.Close() }
-func (c *streamConn) LocalAddr() net.Addr              { return &net.TCPAddr{} }
-func (c *streamConn) RemoteAddr() net.Addr             { return &net.TCPAddr{} }
-func (c *streamConn) SetDeadline(time.Time) error      { return errors.ErrUnsupported }
-func (c *streamConn) SetReadDeadline(time.Time) error  { return errors.ErrUnsupported }
+// Close implements net.Conn.
+func (c *streamConn) Close() error { return c.tunnel.Close() }
+
+// LocalAddr implements net.Conn.
+func (c *streamConn) LocalAddr() net.Addr { return &net.TCPAddr{} }
+
+// RemoteAddr implements net.Conn.
+func (c *streamConn) RemoteAddr() net.Addr { return &net.TCPAddr{} }
+
+// SetDeadline implements net.Conn.
+func (c *streamConn) SetDeadline(time.Time) error { return errors.ErrUnsupported }
+
+// SetReadDeadline implements net.Conn.
+func (c *streamConn) SetReadDeadline(time.Time) error { return errors.ErrUnsupported }
+
+// SetWriteDeadline implements net.Conn.
 func (c *streamConn) SetWriteDeadline(time.Time) error { return errors.ErrUnsupported }
