@@ -1,6 +1,7 @@
 // Keeps the page current: fetches its URL again and patches the differences into the document.
 {
   const refreshMillis = 3000;
+  const maxRefreshMillis = 15000;
   const timeoutMillis = 12000;
   const main = required("main");
 
@@ -123,6 +124,7 @@
   async function refresh() {
     clearTimeout(timer);
     request?.abort();
+    const started = performance.now();
     const { signal } = (request = new AbortController());
     try {
       const page = document.hidden ? null : await load(signal);
@@ -133,7 +135,8 @@
       if (signal.aborted) return;
       showConnection("lost", error instanceof Error ? error.message : String(error));
     }
-    schedule(refreshMillis);
+    // A slow response, such as a list of thousands of workloads, is requested less often.
+    schedule(Math.max(refreshMillis, Math.min(20 * (performance.now() - started), maxRefreshMillis)));
   }
 
   /** @param {number} millis */
