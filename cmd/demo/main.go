@@ -38,6 +38,9 @@ func run(ctx context.Context) error {
 	options := demo.Options{Length: length, Out: os.Stdout}
 	if width, height, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
 		options.Width, options.Height = width, height
+		if term.IsTerminal(int(os.Stdin.Fd())) {
+			options.In = os.Stdin
+		}
 		if width == 0 { // a terminal that does not say, as some serial ones
 			options.Width, options.Height = 80, 24
 		}

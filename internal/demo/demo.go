@@ -1,17 +1,19 @@
 package demo
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
 
+	"github.com/dashpot-project/dashpot/internal/explain"
+	"github.com/dashpot-project/dashpot/internal/history"
 	"github.com/dashpot-project/dashpot/internal/httpapi"
 	"github.com/dashpot-project/dashpot/pkg/egress"
 	"github.com/dashpot-project/dashpot/pkg/externalscaler"
@@ -31,6 +33,8 @@ type Options struct {
 	// the workload has scaled to zero.
 	Length time.Duration
 	Out    io.Writer
+	// In is the keyboard. If it is set, the web page stays available until Enter is pressed.
+	In io.Reader
 	// Width and Height are those of the terminal in which the picture is drawn in place. If
 	// Width is 0, Out is none, and only the changes are printed.
 	Width, Height int
@@ -49,7 +53,11 @@ func Run(ctx context.Context, o Options) error {
 	}
 	defer q.server.Close()
 	s := script{o.Length / columns}
-	w := newWorld(kedaCooldownUnits * s.unit)
+	alone, err := kedaAlone(ctx, s)
+	if err != nil {
+		return err
+	}
+	w := newWorld(s.unit)
 	scaler, err := startScaler(ctx, w)
 	if err != nil {
 		return err
@@ -62,7 +70,7 @@ func Run(ctx context.Context, o Options) error {
 	}
 	defer hangUp()
 
-	d := &show{world: w, queue: q, script: s, screen: screen{out: o.Out, width: o.Width, height: o.Height, header: header(scaler, q, s)}}
+	d := &show{world: w, queue: q, script: s, alone: alone, screen: screen{out: o.Out, width: o.Width, height: o.Height, header: header(scaler, q, s)}}
 	first := d.screen.header + "\n"
 	if o.Width > 0 {
 		first = "\x1b[2J"
@@ -72,22 +80,21 @@ func Run(ctx context.Context, o Options) error {
 	go func() { failed <- keda.run(ctx); cancel() }()
 	go q.run(ctx, s, w, func() { scaler.watcher.Poke(namespace, workloadName) })
 	d.run(ctx)
-	cancel()
-	if err := <-failed; err != nil {
-		return err
-	}
 	_, _ = fmt.Fprintln(o.Out, d.summary())
-	return nil
+	linger(ctx, o, scaler.page())
+	cancel()
+	return <-failed
 }
 
 // header says what runs where.
 func header(s *scaler, q *queue, story script) string {
 	return fmt.Sprintf(`Dashpot demo: the real scaler with a simulated queue, workload, KEDA and HPA
+  web page   %s
   trigger    %d jobs/pod; +%d/-%d pods per %d s; window %d s; cooldown %d + %.0f s
   decision   curl -s http://%s/v1/policies/%s/%s
   gRPC API   grpcurl -plaintext %s list
   queue      redis-cli -u redis://%s llen jobs`,
-		listLength, podsUp, podsDown, story.seconds(periodUnits), story.seconds(windowUnits), story.seconds(cooldownUnits), kedaCooldownUnits*story.unit.Seconds(),
+		s.page(), listLength, podsUp, podsDown, story.seconds(periodUnits), story.seconds(windowUnits), story.seconds(cooldownUnits), kedaCooldownUnits*story.unit.Seconds(),
 		s.httpAddr, namespace, workloadName, s.grpcAddr, q.server.Addr())
 }
 
@@ -98,9 +105,19 @@ type scaler struct {
 	stop               func()
 }
 
+func (s *scaler) page() string {
+	return fmt.Sprintf("http://%s/ui/%s/%s", s.httpAddr, namespace, workloadName)
+}
+
 func startScaler(ctx context.Context, w *world) (*scaler, error) {
 	table := source.New(source.Options{Addresses: egress.Everywhere()})
-	evaluator := scaling.NewEvaluator(scaling.Options{Source: table, Store: memstore.New(), Observer: w, OnDecision: w.decided})
+	log := slog.New(slog.DiscardHandler)
+	recorder := history.NewRecorder(history.Options{Store: history.NewMemory(), Retention: history.DefaultRetention, Budget: history.DefaultBudget, Cluster: w.describe, Log: log})
+	evaluator := scaling.NewEvaluator(scaling.Options{Source: table, Store: memstore.New(), Observer: w, OnDecision: func(before, d *scaling.Decision) {
+		w.decided(d)
+		recorder.OnDecision(before, d)
+	}})
+	recorder.Local = evaluator.Decisions
 	watcher := watch.New(evaluator, table, watch.Options{})
 	server := externalscaler.NewServer(externalscaler.New(evaluator, policy.Parser{Sources: table}, watcher, nil), externalscaler.Options{Reflection: true})
 	poke := func(_ context.Context, namespace, name string) error {
@@ -109,7 +126,10 @@ func startScaler(ctx context.Context, w *world) (*scaler, error) {
 		}
 		return nil
 	}
-	web := &http.Server{Handler: httpapi.New(httpapi.Local, evaluator, poke, slog.New(slog.DiscardHandler)), ReadHeaderTimeout: 5 * time.Second}
+	mux := http.NewServeMux()
+	mux.Handle("/v1/", httpapi.New(httpapi.Local, evaluator, poke, log))
+	httpapi.MountWorkloads(mux, httpapi.Local, explain.New(recorder), log)
+	web := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 
 	s := &scaler{watcher: watcher}
 	grpcListener, err := listen(ctx)
@@ -123,6 +143,7 @@ func startScaler(ctx context.Context, w *world) (*scaler, error) {
 	}
 	s.grpcAddr, s.httpAddr = grpcListener.Addr().String(), httpListener.Addr().String()
 	go func() { _ = watcher.Run(ctx) }()
+	go func() { _ = recorder.Run(ctx) }()
 	go serve(server, grpcListener)
 	go func() { _ = web.Serve(httpListener) }()
 	s.stop = func() {
@@ -144,29 +165,25 @@ func listen(ctx context.Context) (net.Listener, error) {
 	return l, nil
 }
 
-// show draws until the script ends, and collects the data for the summary.
+// show draws until the script ends.
 type show struct {
 	world  *world
 	queue  *queue
 	script script
 	screen screen
-	empty  time.Duration // when the queue was last seen to become empty
-	had    bool
+	alone  []change      // of KEDA alone
+	at     time.Duration // of the last picture
 }
 
 func (d *show) run(ctx context.Context) {
-	ticker := time.NewTicker(4 * tick)
+	ticker := time.NewTicker(200 * time.Millisecond)
 	defer ticker.Stop()
 	for {
-		at := time.Since(d.world.start)
+		d.at = time.Since(d.world.start)
 		decision := d.world.decision()
-		now := sample{d.queue.length(), int(decision.Recommended), int(d.world.count())}
-		if d.had && now.queue == 0 {
-			d.empty = at
-		}
-		d.had = now.queue > 0
-		d.screen.draw(at, d.script.units(at), now, decision, d.world.history())
-		if d.script.units(at) >= columns && now.queue == 0 && now.replicas == 0 {
+		now := sample{d.queue.length(), int(decision.Recommended), int(d.world.count()), replicasAfter(until(d.alone, d.at))}
+		d.screen.draw(d.at, d.script.units(d.at), now, decision, d.world.history())
+		if d.script.units(d.at) >= columns && now.queue == 0 && now.replicas == 0 {
 			return
 		}
 		select {
@@ -177,36 +194,19 @@ func (d *show) run(ctx context.Context) {
 	}
 }
 
-// summary is the story in a few lines, from what happened.
-func (d *show) summary() string {
-	changes := d.world.history()
-	path := []string{"0"}
-	var woke, slept time.Duration
-	peak := int32(0)
-	for _, c := range changes {
-		path = append(path, fmt.Sprint(c.to))
-		peak = max(peak, c.to)
-		switch {
-		case c.from == 0 && woke == 0:
-			woke = c.at
-		case c.to == 0:
-			slept = c.at
-		}
+// linger keeps the page available until a line is read.
+func linger(ctx context.Context, o Options, page string) {
+	if o.In == nil || ctx.Err() != nil {
+		return
 	}
-	if len(changes) == 0 {
-		return "The replica count did not change."
+	fmt.Fprintf(o.Out, "\n%s explains each change.\nPress Enter to quit.\n", page)
+	read := make(chan struct{})
+	go func() {
+		bufio.NewScanner(o.In).Scan()
+		close(read)
+	}()
+	select {
+	case <-read:
+	case <-ctx.Done():
 	}
-	burst, pause := burstAt*d.script.unit, d.screen.samples[min(pauseUntil, len(d.screen.samples))-1]
-	lines := []string{
-		"", "Summary",
-		fmt.Sprintf("  activated  %d ms after the first job (polling takes up to %v)", (woke - burst).Milliseconds(), d.script.unit.Round(time.Millisecond)),
-		fmt.Sprintf("  replicas   %s (peak %d)", strings.Join(path, " → "), peak),
-		fmt.Sprintf("  pause      no new jobs for %.0f s: the recommendation fell to %d, the %d s stabilization window kept %d",
-			(pauseUntil-pauseFrom)*d.script.unit.Seconds(), pause.asked, d.script.seconds(windowUnits), pause.replicas),
-	}
-	if slept > d.empty && d.empty > 0 {
-		lines = append(lines, fmt.Sprintf("  at zero    %.1f s after the last job (%d s Dashpot cooldown, up to %.0f s KEDA cooldown, one poll)",
-			(slept-d.empty).Seconds(), d.script.seconds(cooldownUnits), kedaCooldownUnits*d.script.unit.Seconds()))
-	}
-	return strings.Join(lines, "\n")
 }

@@ -3,35 +3,64 @@ package demo
 import (
 	"bytes"
 	"context"
+	"io"
+	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 )
 
-// untilZero collects output and stops the demo when the workload scales to zero.
-type untilZero struct {
-	bytes.Buffer
-	stop func()
+// visitor collects the output, and loads the web page before it presses Enter.
+type visitor struct {
+	out  bytes.Buffer
+	page []byte
+	err  error
 }
 
-func (u *untilZero) Write(line []byte) (int, error) {
-	if bytes.Contains(line, []byte("→ 0 ")) {
-		u.stop()
+func (v *visitor) Read(p []byte) (int, error) {
+	response, err := http.Get(regexp.MustCompile(`http://\S+/ui/\S+`).FindString(v.out.String()))
+	if v.err = err; err == nil {
+		defer response.Body.Close()
+		v.page, v.err = io.ReadAll(response.Body)
 	}
-	return u.Buffer.Write(line)
+	return copy(p, "\n"), nil
 }
 
 func TestDemoScalesFromZeroAndBack(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	out := untilZero{stop: cancel}
-	if err := Run(ctx, Options{Length: MinLength, Out: &out}); err != nil {
+	var v visitor
+	if err := Run(ctx, Options{Length: MinLength, Out: &v.out, In: &v}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"0 → 1", "→ 0 (peak", "after the first job", "after the last job"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("no %q in:\n%s", want, out.String())
+	for _, want := range []string{"after the first job", `Dashpot +0 → 1 .* → 0\n`, `KEDA alone +0 → 1 .* → 0\n`} {
+		if !regexp.MustCompile(want).Match(v.out.Bytes()) {
+			t.Errorf("no %q in:\n%s", want, &v.out)
 		}
+	}
+	if !bytes.Contains(v.page, []byte("Scaled up from")) {
+		t.Errorf("the page has no history: %v\n%s", v.err, v.page)
+	}
+}
+
+func TestKEDAAloneWaitsForAPollAndDropsToZero(t *testing.T) {
+	changes, err := kedaAlone(t.Context(), script{time.Second})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if first, last := changes[0], changes[len(changes)-1]; first.at != 4*time.Second || last.from < 2 || last.to != 0 {
+		t.Errorf("got %v; want activation at the poll after the burst, and a last step from several replicas to 0", changes)
+	}
+}
+
+func TestSummaryOfAnInterruptedDemo(t *testing.T) {
+	d := show{
+		script: script{time.Second}, at: 3500 * time.Millisecond, alone: []change{{at: 4 * time.Second, to: 1}},
+		world: &world{changes: []change{{at: 3010 * time.Millisecond, to: 1}}},
+	}
+	if got := strings.Join(strings.Fields(d.summary()), " "); !strings.Contains(got, "first job 10 ms none") {
+		t.Errorf("got %q; want 10 ms for Dashpot, and no activation yet for KEDA alone", got)
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package demo runs the real scaler in one process, with an in-memory state store and an
-// embedded Redis queue. The workload, KEDA and the HPA are simulated, with shortened
-// intervals. See test/e2e for tests against the real KEDA and HPA.
+// Package demo runs the real scaler and its web page in one process, with an in-memory state
+// store and an embedded Redis queue. The workload, KEDA and the HPA are simulated, with
+// shortened intervals. For comparison, internal/simulate replays the jobs with KEDA alone.
 package demo

@@ -12,7 +12,7 @@ import (
 const (
 	columns = 60 // of the picture: one per unit
 	// pictureLines is all but the list of changes, with the line on which the cursor is left.
-	pictureLines = 14
+	pictureLines = 16
 )
 
 // screen draws the picture: in a terminal again and again in place, elsewhere as lines.
@@ -26,7 +26,7 @@ type screen struct {
 }
 
 // sample is the state at one moment.
-type sample struct{ queue, asked, replicas int }
+type sample struct{ queue, asked, replicas, alone int }
 
 // draw adds a sample and shows the picture. changes is the whole history so far.
 func (s *screen) draw(at time.Duration, units float64, now sample, d scaling.Decision, changes []change) {
@@ -45,7 +45,8 @@ func (s *screen) draw(at time.Duration, units float64, now sample, d scaling.Dec
 	}{
 		{"queue", func(s sample) int { return s.queue }},
 		{"recommended", func(s sample) int { return s.asked }},
-		{"replicas", func(s sample) int { return s.replicas }},
+		{"Dashpot", func(s sample) int { return s.replicas }},
+		{"KEDA alone", func(s sample) int { return s.alone }},
 	} {
 		fmt.Fprintf(&b, "%11s %3d  %s\n", row.name, row.of(now), s.spark(row.of))
 	}

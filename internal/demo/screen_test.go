@@ -35,7 +35,7 @@ func TestDrawLeavesOut(t *testing.T) {
 			all = append(all, change{from: from, to: from + 1})
 		}
 		var out strings.Builder
-		(&screen{out: &out, width: 80, height: 23}).draw(0, 0, sample{}, scaling.Decision{}, all)
+		(&screen{out: &out, width: 80, height: 25}).draw(0, 0, sample{}, scaling.Decision{}, all)
 		var got []string
 		for line := range strings.Lines(out.String()) {
 			switch words := strings.Fields(line); {

@@ -3,41 +3,50 @@ package demo
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
-// script is the story in units of a sixtieth of the demo's length: a second by
-// default. Work arrives in a burst and goes on, pauses for less than the window, comes
-// back, and ends. While it comes, maxReplicas finish as much as arrives, and about 38 jobs
-// wait: 35 would be enough to ask for as many replicas.
+// script is the story in units of a sixtieth of the demo's length: a second by default. Jobs
+// arrive in a burst and go on, pause for less than the window, come back, and end. While they
+// come, maxReplicas finish as many as arrive.
 type script struct{ unit time.Duration }
 
 const (
 	burstAt    = 3
-	burstJobs  = 26
+	burstJobs  = 34
 	pauseFrom  = 13
 	pauseUntil = 18
-	returnJobs = 24 // what is finished in the pause
-	workUntil  = 25
+	returnJobs = 24 // as many as are finished in the pause
+	workUntil  = 24
 
+	// As with KEDA's defaults, a poll takes two HPA syncs, and the cooldown equals the window.
+	pollUnits         = 2
 	windowUnits       = 8
-	cooldownUnits     = 10
+	cooldownUnits     = 8
 	kedaCooldownUnits = 3
 	periodUnits       = 2
-	podsUp, podsDown  = 4, 2 // per period
+	podsUp, podsDown  = 4, 1 // per period
 
 	listLength = 5
-	// jobsPerUnit is how many jobs one replica finishes in a unit.
-	jobsPerUnit = 0.6
+	// jobUnits is how long a job occupies a replica.
+	jobUnits = 1.6
 )
 
-// arrivals is how many jobs come per unit at a moment after the burst.
-func (s script) arrivals(at time.Duration) float64 {
-	if u := s.units(at); u < burstAt || u >= workUntil || (u >= pauseFrom && u < pauseUntil) {
-		return 0
+// arrivals returns the time of each job, in order.
+func (s script) arrivals() []time.Duration {
+	var times []time.Duration
+	for _, part := range []struct{ from, until, burst int }{{burstAt, pauseFrom, burstJobs}, {pauseUntil, workUntil, returnJobs}} {
+		from, until := time.Duration(part.from)*s.unit, time.Duration(part.until)*s.unit
+		times = append(times, slices.Repeat([]time.Duration{from}, part.burst)...)
+		for at := from; at < until; at += s.jobDuration() / maxReplicas {
+			times = append(times, at)
+		}
 	}
-	return maxReplicas * jobsPerUnit
+	return times
 }
+
+func (s script) jobDuration() time.Duration { return time.Duration(jobUnits * float64(s.unit)) }
 
 func (s script) units(at time.Duration) float64 { return float64(at) / float64(s.unit) }
 
@@ -47,17 +56,17 @@ func (s script) seconds(units float64) int {
 	return max(1, int(math.Round(units*s.unit.Seconds())))
 }
 
+func behavior(window, period int) string {
+	return fmt.Sprintf("{scaleUp: {policies: [{type: Pods, value: %[3]d, periodSeconds: %[2]d}]}, "+
+		"scaleDown: {stabilizationWindowSeconds: %[1]d, policies: [{type: Pods, value: %[4]d, periodSeconds: %[2]d}]}}", window, period, podsUp, podsDown)
+}
+
 // metadata is the trigger, exactly as a ScaledObject would carry it.
 func (s script) metadata(queue string) map[string]string {
 	return map[string]string{
 		"source": "redis", "address": queue, "listName": "jobs", "listLength": fmt.Sprint(listLength),
 		"interval":       "1",
 		"cooldownPeriod": fmt.Sprint(s.seconds(cooldownUnits)),
-		"behavior": fmt.Sprintf(`scaleUp:
-  policies: [{type: Pods, value: %[3]d, periodSeconds: %[1]d}]
-scaleDown:
-  stabilizationWindowSeconds: %[2]d
-  policies: [{type: Pods, value: %[4]d, periodSeconds: %[1]d}]
-`, s.seconds(periodUnits), s.seconds(windowUnits), podsUp, podsDown),
+		"behavior":       behavior(s.seconds(windowUnits), s.seconds(periodUnits)),
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -27,9 +26,6 @@ type standins struct {
 	world  *world
 	script script
 	metric string
-
-	mu         sync.Mutex
-	lastActive time.Time
 }
 
 func newStandins(ctx context.Context, addr string, w *world, s script, metadata map[string]string) (*standins, func(), error) {
@@ -59,10 +55,9 @@ func (k *standins) run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// keda polls once a unit: it wakes what is active, and after its own cooldown switches
-// off what is not.
+// keda activates an active workload, and scales an inactive one to zero after its cooldown.
 func (k *standins) keda(ctx context.Context) error {
-	return every(ctx, k.script.unit, func() error {
+	return every(ctx, pollUnits*k.script.unit, func() error {
 		running := k.world.count()
 		answer, err := k.client.IsActive(ctx, k.ref)
 		switch {
@@ -70,7 +65,7 @@ func (k *standins) keda(ctx context.Context) error {
 			return err
 		case answer.Result:
 			k.activate("KEDA's poll")
-		case running > 0 && time.Since(k.seenActive()) >= kedaCooldownUnits*k.script.unit:
+		case running > 0 && time.Since(k.world.lastActive()) >= kedaCooldownUnits*k.script.unit:
 			k.world.scale(running, 0, func(scaling.Decision) string { return "KEDA's cooldownPeriod ended" })
 		}
 		return nil
@@ -79,20 +74,18 @@ func (k *standins) keda(ctx context.Context) error {
 
 // activate does what KEDA does for an active trigger.
 func (k *standins) activate(who string) {
-	k.mu.Lock()
-	k.lastActive = time.Now()
-	k.mu.Unlock()
+	k.world.sawActivity()
 	k.world.scale(0, 1, func(last scaling.Decision) string { return who + ": " + why(last) })
-}
-
-func (k *standins) seenActive() time.Time {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.lastActive
 }
 
 // hpa syncs once a unit: a transparent HPA with target 1 rounds the value up.
 func (k *standins) hpa(ctx context.Context) error {
+	// As in the simulator, syncs fall between KEDA's polls.
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-time.After(k.script.unit / 2):
+	}
 	return every(ctx, k.script.unit, func() error {
 		running := k.world.count()
 		if running == 0 {

@@ -3,13 +3,14 @@ package demo
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/alicebob/miniredis/v2"
 )
 
-// tick is how often the made-up workload moves.
-const tick = 50 * time.Millisecond
+// ticksPerUnit is how often the simulated workload moves.
+const ticksPerUnit = 100
 
 // queue is a real Redis protocol server with one list.
 type queue struct{ server *miniredis.Miniredis }
@@ -22,20 +23,10 @@ func newQueue() (*queue, error) {
 	return &queue{server}, nil
 }
 
-func (q *queue) push(n int) {
-	for range n {
-		_, _ = q.server.Push("jobs", "job") // the key is a list and stays one
-	}
-}
-
-// pop takes up to n jobs and returns how many there were.
-func (q *queue) pop(n int) int {
-	for taken := range n {
-		if _, err := q.server.Lpop("jobs"); err != nil {
-			return taken
-		}
-	}
-	return n
+// pop takes a job, and reports whether there was one.
+func (q *queue) pop() bool {
+	_, err := q.server.Lpop("jobs")
+	return err == nil
 }
 
 func (q *queue) length() int {
@@ -46,31 +37,29 @@ func (q *queue) length() int {
 	return len(jobs)
 }
 
-// run lets jobs arrive and the replicas finish them until the context ends. arrived is
-// called after each burst.
+// run lets jobs arrive and the replicas take them until the context ends. arrived is called
+// when a job arrives in the empty queue.
 func (q *queue) run(ctx context.Context, s script, w *world, arrived func()) {
-	ticker := time.NewTicker(tick)
+	ticker := time.NewTicker(s.unit / ticksPerUnit)
 	defer ticker.Stop()
-	var arriving, working float64
-	bursts := []struct{ at, jobs int }{{burstAt, burstJobs}, {pauseUntil, returnJobs}}
-	for last := w.start; ; {
+	arrivals := s.arrivals()
+	var running []time.Duration // when each job ends
+	for {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-ticker.C:
-			at, passed := now.Sub(w.start), s.units(now.Sub(last))
-			last = now
-			if len(bursts) > 0 && s.units(at) >= float64(bursts[0].at) {
-				q.push(bursts[0].jobs)
-				bursts = bursts[1:]
-				arrived()
-			}
-			arriving += s.arrivals(at) * passed
-			q.push(int(arriving))
-			arriving -= float64(int(arriving))
-			working += float64(w.count()) * jobsPerUnit * passed
-			q.pop(int(working))
-			working -= float64(int(working))
+		case <-ticker.C:
+		}
+		now, waiting := time.Since(w.start), q.length()
+		for ; len(arrivals) > 0 && arrivals[0] <= now; arrivals = arrivals[1:] {
+			_, _ = q.server.Push("jobs", "job") // the key is a list and stays one
+		}
+		if waiting == 0 && q.length() > 0 {
+			arrived()
+		}
+		running = slices.DeleteFunc(running, func(end time.Duration) bool { return end <= now })
+		for len(running) < int(w.count()) && q.pop() {
+			running = append(running, now+s.jobDuration())
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dashpot-project/dashpot/internal/observed"
 	"github.com/dashpot-project/dashpot/pkg/algorithm"
 	"github.com/dashpot-project/dashpot/pkg/scaling"
 )
@@ -18,12 +19,13 @@ const (
 
 // world is the made-up cluster: one workload, seen through scaling.Observer.
 type world struct {
-	cooldown time.Duration // KEDA's own
+	unit     time.Duration // of the script
 	mu       sync.Mutex
 	start    time.Time
 	replicas int32
 	changes  []change
 	last     scaling.Decision
+	active   time.Time // KEDA's lastActiveTime
 }
 
 // change is one move of the replica count.
@@ -33,7 +35,7 @@ type change struct {
 	why      string
 }
 
-func newWorld(cooldown time.Duration) *world { return &world{cooldown: cooldown, start: time.Now()} }
+func newWorld(unit time.Duration) *world { return &world{unit: unit, start: time.Now()} }
 
 // Observe shows the workload as its owner would see it: a Deployment that may sleep,
 // under an HPA that passes counts on untouched.
@@ -41,9 +43,27 @@ func (w *world) Observe(context.Context, scaling.Ref, string) (scaling.Observati
 	n := w.count()
 	return scaling.Observation{
 		Target: "apps/Deployment/" + workloadName, Spec: n, Status: n,
-		Bounds: algorithm.Bounds{Min: 1, Max: maxReplicas}, ToZero: true, Cooldown: w.cooldown,
+		Bounds: algorithm.Bounds{Min: 1, Max: maxReplicas}, ToZero: true, Cooldown: kedaCooldownUnits * w.unit,
 		HPA: scaling.HPA{Name: "keda-hpa-" + workloadName, Target: 1000},
 	}, nil
+}
+
+// describe adds what the explanations need to know about KEDA.
+func (w *world) describe(scaling.Ref, string) (workload *observed.Workload, gone bool) {
+	n := w.count()
+	return &observed.Workload{Replicas: n, Ready: n, Triggers: 1, Polling: pollUnits * w.unit, LastActive: w.lastActive()}, false
+}
+
+func (w *world) sawActivity() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.active = time.Now()
+}
+
+func (w *world) lastActive() time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.active
 }
 
 func (w *world) count() int32 {
@@ -53,7 +73,7 @@ func (w *world) count() int32 {
 }
 
 // decided remembers the last decision, for its reason.
-func (w *world) decided(_, d *scaling.Decision) {
+func (w *world) decided(d *scaling.Decision) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.last = *d
