@@ -64,8 +64,8 @@ func timeTicks(start time.Time, length time.Duration) []timeTick {
 		start = start.In(time.FixedZone(start.Zone()))
 	}
 	var ticks []timeTick
-	for i := range (length-first)/step + 1 {
-		at := first + i*step
+	for i := range int((length-first)/step) + 1 {
+		at := first + time.Duration(i)*step
 		ticks = append(ticks, timeTick{at, timeLabel(start, at, step)})
 	}
 	return ticks
@@ -78,7 +78,7 @@ func timeStep(length time.Duration) time.Duration {
 			return step
 		}
 	}
-	return ((length-1)/(8*day) + 1) * day
+	return ((length - 1) / 8).Truncate(day) + day
 }
 
 func timeLabel(start time.Time, at, step time.Duration) string {

@@ -27,21 +27,18 @@ func (s *server) list(w http.ResponseWriter, r *http.Request) {
 	if n, err := strconv.ParseInt(r.URL.Query().Get("page"), 10, 24); err == nil {
 		page = max(int(n), 1)
 	}
-	read := func() (explain.List, error) {
-		return s.reader.List(r.Context(), explain.Filter{Search: search, Offset: (page - 1) * pageSize, Limit: pageSize})
-	}
-	list, err := read()
+	filter := explain.Filter{Search: search, Offset: (page - 1) * pageSize, Limit: pageSize}
+	list, err := s.reader.List(r.Context(), filter)
 	// The list may have become shorter while its last page was open.
 	if last := max((list.Total+pageSize-1)/pageSize, 1); err == nil && page > last {
-		page = last
-		list, err = read()
+		page, filter.Offset = last, (last-1)*pageSize
+		list, err = s.reader.List(r.Context(), filter)
 	}
 	if err != nil {
 		s.fail(w, r, err)
 		return
 	}
-	offset := (page - 1) * pageSize
-	view := listView{frame: frame{"Workloads", zone(r)}, List: list, Search: search, First: offset + 1, Last: offset + len(list.Workloads)}
+	view := listView{frame: frame{"Workloads", zone(r)}, List: list, Search: search, First: filter.Offset + 1, Last: filter.Offset + len(list.Workloads)}
 	if page > 1 {
 		view.Previous = pageLink(search, page-1)
 	}

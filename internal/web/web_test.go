@@ -150,6 +150,15 @@ func TestChartExtendsOnlyARecentSample(t *testing.T) {
 	}
 }
 
+func TestChartMarksTheExplainedDecision(t *testing.T) {
+	decided := noon.Add(1500 * time.Millisecond)
+	view := workloadView{frame: frame{Zone: time.UTC}, At: noon.Add(time.Second), Report: &explain.Report{Summary: explain.Summary{At: decided}}}
+	view.fill(*view.Report, newReader().series)
+	if got, want := *view.Chart.Chosen, unixSeconds(decided); got != want {
+		t.Errorf("the chart marks %f; want %f", got, want)
+	}
+}
+
 func TestPastTimes(t *testing.T) {
 	r := newReader()
 	for _, at := range []string{"2026-03-01T21:30", "2026-03-01T21:30:00", "2026-03-01T12:30:00.000Z", "2026-03-01T13:30:00+01:00"} {

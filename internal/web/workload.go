@@ -92,6 +92,9 @@ func (v *workloadView) fill(report explain.Report, series explain.Series) {
 	}
 	if !v.At.IsZero() {
 		v.Chart.Chosen = new(unixSeconds(v.At))
+		if v.Report != nil && v.Report.At.After(v.At) { // later in the same second
+			v.Chart.Chosen = new(unixSeconds(v.Report.At))
+		}
 	}
 }
 

@@ -120,7 +120,7 @@ class StepChart {
     const options = {
       width: this.#plots.clientWidth,
       height: last ? 214 : 150,
-      padding: [8, 20, last ? 0 : 8, 0],
+      padding: [8, 30, last ? 0 : 8, 0],
       legend: { show: false },
       cursor: { y: false, points: { show: false }, sync: { key: "time" }, drag: { setScale: false, dist: 4, click: () => {} } },
       scales: { x: { time: !this.#elapsed }, y: { range: (plot) => valueRange(plot.data, this.#zoom ?? this.#whole) } },
