@@ -53,8 +53,8 @@ func TestReportFile(t *testing.T) {
 	b.waitFor("[...document.querySelectorAll('.chart-key b')].map((b) => b.innerText)", "no data,7")
 	b.screenshot("report")
 
-	// A drag in one panel zooms both: their centers move from day 7 to day 1.
-	b.drag(".u-over", -480, -400)
+	// A drag in one panel zooms both: their centers move from day 7 to about day 1.5.
+	b.drag(".u-over", -440, -360)
 	b.waitFor(zoomed, "true")
 	b.click(".uplot:last-child .u-over")
 	b.waitForText(".chart-status", "1d ")
