@@ -114,6 +114,9 @@ type hpaActivity struct {
 
 func newHPAActivity(h *autoscalingv2.HorizontalPodAutoscaler, tolerance algorithm.Tolerance) *hpaActivity {
 	a := &hpaActivity{behavior: hpabehavior.Effective(h.Spec.Behavior)}
+	if !isTrue(conditionOf(h.Status, autoscalingv2.ScalingActive)) { // the rest of the status is of an earlier sync
+		return a
+	}
 	for _, c := range h.Status.Conditions {
 		reason := algorithm.Reason(c.Reason)
 		stabilized := reason == algorithm.ScaleDownStabilized || reason == algorithm.ScaleUpStabilized

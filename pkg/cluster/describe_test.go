@@ -30,7 +30,7 @@ currentMetrics:
 - external: {current: {averageValue: 50}}
 - external: {current: {averageValue: 7501m}}
 - external: {current: {averageValue: 125m}}
-conditions: [{type: AbleToScale, reason: ScaleDownStabilized}, {type: ScalingLimited, reason: ScaleDownLimit}]`))
+conditions: [{type: ScalingActive, status: "True"}, {type: AbleToScale, reason: ScaleDownStabilized}, {type: ScalingLimited, reason: ScaleDownLimit}]`))
 		if _, err := o.Observe(t.Context(), worker, "jobs"); err != nil {
 			t.Fatal(err)
 		}
