@@ -44,6 +44,8 @@ func TestSimulateAndTune(t *testing.T) {
 		{"simulate -f keda.yaml --trace load.csv --arrivals", "", "needs --job-duration", 1},
 		{"simulate -f keda.yaml --trace load.csv --concurrency 2", "", "add --arrivals", 1},
 		{"simulate -f keda.yaml --trace load.csv --scale NaN", "", "use a number above 0", 1},
+		{"simulate -f keda.yaml --trace load.csv --scale 1e300", "", "lower --scale", 1},
+		{"simulate -f keda.yaml --trace load.csv --target 3", "--target does not apply to the redis trigger", "", 0},
 		{"simulate -f keda.yaml --trace load.csv --startup -1s", "", "--startup is -1s", 1},
 		{"simulate -f - --trace -", "", "only one of", 1},
 		{"simulate --trace load.csv", "", "with -f", 1},

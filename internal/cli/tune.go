@@ -130,7 +130,7 @@ func (c *tuneCommand) edit(out io.Writer, files []*manifest.File, w *simulate.Wo
 // searchProgress rewrites one line of a terminal, and elsewhere prints a line per quarter.
 func searchProgress(w io.Writer) func(done, total int) {
 	file, ok := w.(*os.File)
-	terminal := ok && term.IsTerminal(int(file.Fd())) //nolint:gosec // a file descriptor is small
+	terminal := ok && term.IsTerminal(int(file.Fd()))
 	return func(done, total int) {
 		switch {
 		case terminal && done == total:

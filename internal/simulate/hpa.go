@@ -69,6 +69,6 @@ func (r *run) sync() {
 	}
 	r.scale(h.controller.Reconcile(h.in, &h.state).Replicas)
 	if backlog := r.result.Backlog; r.load.HasJobs() && (len(backlog) == 0 || backlog[len(backlog)-1].Jobs != r.queue.waiting()) {
-		r.result.Backlog = append(backlog, Sample{r.now, r.queue.waiting()})
+		r.result.Backlog = append(r.result.Backlog, Sample{r.now, r.queue.waiting()})
 	}
 }

@@ -66,6 +66,9 @@ func (b *builder) readInput(o *manifest.Object, path []string, t manifest.Trigge
 		return in, err
 	case target != 0 || t.Metadata[s.target] != "":
 		in.field = field{object: o, path: append(slices.Clone(path), s.target), text: true}
+		if b.assumptions.Target != 0 {
+			b.notef("--target does not apply to the %s trigger, whose %s is %v", kind, s.target, target)
+		}
 	case b.assumptions.Target == 0:
 		return in, fmt.Errorf("cannot find the target of this %q trigger; give its value per replica with --target", kind)
 	default:

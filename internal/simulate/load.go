@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dashpot-project/dashpot/internal/trace"
+	"github.com/dashpot-project/dashpot/pkg/algorithm"
 )
 
 // The limits of a load keep a run within seconds, and its jobs within 320 MB.
@@ -86,6 +87,9 @@ func MetricLoad(t *trace.Trace, scale float64) (*Load, error) {
 		s.Samples = slices.Clone(s.Samples)
 		for i := range s.Samples {
 			s.Samples[i].Value *= scale
+			if limit := algorithm.MaxMilli.Float(); s.Samples[i].Value > limit {
+				return nil, fmt.Errorf("column %q reaches %v, and a metric value can be at most %v; lower --scale", s.Name, s.Samples[i].Value, limit)
+			}
 			gaps = gaps || !isKnown(s.Samples[i])
 		}
 		l.Series = append(l.Series, s)

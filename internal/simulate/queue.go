@@ -155,7 +155,7 @@ type ending struct {
 type endings []ending
 
 func (h *endings) push(e ending) {
-	s := append(*h, e) //nolint:gocritic // assigned to *h below
+	s := append(*h, e)
 	i := len(s) - 1
 	for ; i > 0 && s[(i-1)/2].at > e.at; i = (i - 1) / 2 {
 		s[i] = s[(i-1)/2]

@@ -90,7 +90,8 @@ func asSimulated(behavior, triggers string, stages ...stage) func(*testing.T) {
 			w.Queue("jobs", s.jobs)
 			samples = append(samples, trace.Sample{At: time.Since(start), Value: float64(s.jobs)})
 			w.Await(s.replicas, time.Minute)
-			scenario.Eventually(t, func() error { // the simulated polls and syncs may come later
+			w.Steady(w.Record(), 5*time.Second, s.replicas) // a Dashpot pod may observe the last step late
+			scenario.Eventually(t, func() error {           // the simulated polls and syncs may come later
 				if changes = replay(t, object, samples, time.Since(start)); changes[len(changes)-1].Replicas != s.replicas {
 					return fmt.Errorf("simulated %v, but the cluster has %s", changes, recorder.History())
 				}
