@@ -27,7 +27,7 @@ func (s *situation) steps(cause Cause) []Step {
 			}
 		}
 	}
-	if s.Desired == history.Unknown || s.Job {
+	if s.Desired == history.Unknown || s.Job || cause == CauseNoActivity {
 		return steps
 	}
 	add("formula", s.formulaText(), CauseMetric)

@@ -67,7 +67,7 @@ func (r *Record) normalize(d *decision.Decision) {
 	}
 	if d.Err != nil {
 		r.Decided = Unknown
-		if d.Bounds.Max == 0 { // the workload was not observed
+		if d.Bounds.Max == 0 || d.OpenLoop { // the workload was not observed
 			r.Current = Unknown
 		}
 	}
