@@ -2,6 +2,9 @@ module github.com/dashpot-project/dashpot
 
 go 1.26.0
 
+// Build output can contain Go files.
+ignore ./bin
+
 require (
 	github.com/Shopify/toxiproxy/v2 v2.5.0
 	github.com/alicebob/miniredis/v2 v2.40.0
