@@ -98,7 +98,8 @@ func serve(tb testing.TB, o Options) served {
 	if s.Server, err = New(o); err != nil {
 		tb.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(tb.Context())
+	test := tb.Context() // a fuzz test's methods race with its Fuzz
+	ctx, cancel := context.WithCancel(test)
 	opened, ended := make(chan string, 1), make(chan error, 1)
 	go func() {
 		ended <- s.Run(ctx, func(ctx context.Context) (net.Listener, error) {
@@ -109,7 +110,7 @@ func serve(tb testing.TB, o Options) served {
 			if err == nil {
 				opened <- listener.Addr().String()
 			}
-			return closingListener{listener, tb.Context()}, err
+			return closingListener{listener, test}, err
 		})
 	}()
 	select {
