@@ -56,7 +56,7 @@ func (b *builder) readInput(o *manifest.Object, path []string, t manifest.Trigge
 	}
 	s := scalerOf(kind, t.Metadata)
 	in.counts, in.jobQueue = s.counts, s.activation == jobQueueActivation
-	in.integer = !s.fractions && (!byDashpot || !slices.Contains(offline.Sources(), kind))
+	in.integer = !s.fractions // also for Dashpot's own trigger, so that it can move back to KEDA
 	if in.activation, err = number(t.Metadata, s.activation, 0); err != nil {
 		return in, err
 	}

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/dashpot-project/dashpot/internal/trace"
@@ -116,6 +117,11 @@ func ArrivalLoad(t *trace.Trace, a Arrivals) (*Load, error) {
 	case len(t.Series) > 1:
 		return nil, fmt.Errorf("--arrivals models one queue, but the trace has %d columns; select one with --column", len(t.Series))
 	}
+	for _, s := range t.Series {
+		if err := a.checkKind(s); err != nil {
+			return nil, err
+		}
+	}
 	total, batches := 0.0, a.batches(t)
 	for b := range batches {
 		total += b.jobs
@@ -140,6 +146,26 @@ func ArrivalLoad(t *trace.Trace, a Arrivals) (*Load, error) {
 		slices.SortStableFunc(l.Jobs[first:], func(x, y Job) int { return cmp.Compare(x.At, y.At) })
 	}
 	return l, nil
+}
+
+// checkKind rejects a rate or a counter that would be misread as jobs per row.
+func (a Arrivals) checkKind(s trace.Series) error {
+	metric, _, _ := strings.Cut(s.Name, "{")
+	known := slices.DeleteFunc(slices.Clone(s.Samples), func(s trace.Sample) bool { return !isKnown(s) })
+	falls := 0
+	for i := 1; i < len(known); i++ {
+		if known[i].Value < known[i-1].Value {
+			falls++
+		}
+	}
+	switch {
+	case a.Per > 0:
+	case strings.Contains(s.Name, "rate(") || strings.HasSuffix(s.Unit, "/s"):
+		return fmt.Errorf("column %q is a rate; add --per 1s, or the duration that it refers to", s.Name)
+	case strings.HasSuffix(metric, "_total") && falls <= len(known)/20: // a counter falls only at a restart
+		return fmt.Errorf("column %q is a cumulative counter; export its rate(), and add --per 1s", s.Name)
+	}
+	return nil
 }
 
 // batch is a number of jobs that arrive at random times within an interval.

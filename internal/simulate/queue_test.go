@@ -129,6 +129,9 @@ func TestInvalidArrivals(t *testing.T) {
 	for want, columns := range map[string][]trace.Series{
 		"not negative":        {series("a", 0, -1)},
 		"has no values":       {series("a", 0, gap)},
+		"add --per 1s":        {series("sum(rate(jobs_total[1m]))", 0, 1)},
+		"is a rate":           {{Name: "jobs", Unit: "req/s", Samples: series("", 0, 1).Samples}},
+		"cumulative counter":  {series(`jobs_total{queue="mail"}`, 0, 100, 60, 130, 120, 190)},
 		"gives 0 jobs":        {series("a", 0, 0)},
 		"1 to 20000000":       {series("a", 0, 1e300)},
 		"select one with --c": {series("a", 0, 1), series("b", 0, 1)},

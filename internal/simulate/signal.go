@@ -61,6 +61,9 @@ func (w *Workload) describeCounts(in *input) (Counts, string) {
 	if assumed {
 		text += " (assumed; see --counts)"
 	}
+	if counts == Running && w.toZero {
+		text += ", so it cannot scale from zero; use a minimum of 1, or lagCount for a stream"
+	}
 	return counts, text
 }
 

@@ -194,6 +194,13 @@ func (c *csvReader) finish() (*Trace, error) {
 		return nil, fmt.Errorf("lines %d and %d: %w: pass --events if each row is one event, --series-column NAME if the rows "+
 			"belong to several series, or --time-zone if the clocks went back", lines[0], lines[len(lines)-1], err)
 	}
+	for i := range t.Series {
+		for _, column := range c.columns {
+			if column.name == t.Series[i].Name {
+				t.Series[i].Unit = column.base
+			}
+		}
+	}
 	return t, err
 }
 

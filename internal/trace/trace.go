@@ -18,7 +18,9 @@ type Trace struct {
 
 // Series is one column of values, sorted by time.
 type Series struct {
-	Name    string
+	Name string
+	// Unit is the suffix of formatted values, such as req/s, or empty.
+	Unit    string
 	Samples []Sample
 }
 
