@@ -20,7 +20,7 @@ import (
 
 // neverSeen tells a queue whose name is misspelled from one that is empty: both have
 // length 0.
-const neverSeen = "this Dashpot pod has never seen data in this key; if the queue is not empty, check its name and databaseIndex"
+const neverSeen = "the key does not exist, which is normal for an empty queue; if it should have jobs, check its name and databaseIndex"
 
 // existedFor is how long a key that was seen is remembered after the last read of it. Lists
 // come and go by the thousand, and KEDA polls every 30 s.
