@@ -24,22 +24,39 @@ func (s *situation) stopped() verdict {
 		return verdict{state: Unknown, cause: CauseNoRequests, reason: "deleted", because: object + " has been deleted; the last decision was at " + s.clock(s.At)}
 	case s.Paused():
 		return s.pause(Paused, "KEDA is paused")
+	case s.silent && s.Flags.Has(history.KEDANotReady):
+		return s.failingInKEDA()
 	case s.silent:
 		return verdict{
 			state: Unknown, cause: CauseNoRequests, problem: true, reason: "no recent requests",
 			because: "Dashpot has recorded no request for this workload since " + s.clock(s.At),
 			finding: "The object was paused or deleted, its Dashpot trigger was removed, or KEDA or the HPA could not reach Dashpot.",
-			fix:     fmt.Sprintf("kubectl describe %s %s -n %s", strings.ToLower(s.id().Kind), s.object.Name, s.object.Namespace),
+			fix:     s.describeObject(),
 		}
 	}
 	return verdict{}
+}
+
+// failingInKEDA covers an error that Dashpot does not see, as in the edit of another trigger.
+func (s *situation) failingInKEDA() verdict {
+	if !s.Flags.Has(history.KEDANotReady) {
+		return verdict{}
+	}
+	return verdict{
+		state: Failing, cause: CauseKEDAError, problem: true, reason: "KEDA reports an error", because: "KEDA reports that the " + s.id().Kind + " is not Ready",
+		finding: "Its Ready condition and Events have the error. Until it is fixed, KEDA may use outdated settings.", fix: s.describeObject(),
+	}
+}
+
+func (s *situation) describeObject() string {
+	return fmt.Sprintf("kubectl describe %s %s -n %s", strings.ToLower(s.id().Kind), s.object.Name, s.object.Namespace)
 }
 
 func (s *situation) pause(state State, what string) verdict {
 	return verdict{
 		state: state, cause: CausePause, reason: "paused by an annotation", because: what + " by the annotation " + s.Pause,
 		finding: "Scaling resumes when the annotation is removed.",
-		fix:     fmt.Sprintf("kubectl annotate scaledobject %s -n %s %s-", s.object.Name, s.object.Namespace, s.Pause),
+		fix:     fmt.Sprintf("kubectl annotate %s %s -n %s %s-", strings.ToLower(s.id().Kind), s.object.Name, s.object.Namespace, s.Pause),
 	}
 }
 

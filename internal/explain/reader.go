@@ -155,7 +155,7 @@ func (r *reader) load(ctx context.Context, id ID, now time.Time) (history.Worklo
 		return history.Workload{}, "", ctx.Err()
 	case len(found) == 0:
 		return history.Workload{}, "", notFound(fmt.Sprintf("for %s/%s: check the namespace, and that it is a ScaledObject or ScaledJob "+
-			"with a Dashpot trigger, or a StabilizedMetric that an HPA uses", id.Namespace, id.Name), string(notice))
+			"that is Ready and has a Dashpot trigger, or a StabilizedMetric that an HPA uses", id.Namespace, id.Name), string(notice))
 	case len(found) > 1:
 		return history.Workload{}, "", fmt.Errorf("%w: %s/%s is both a ScaledObject and a StabilizedMetric; give the kind, as in scaledobject/%[3]s",
 			ErrAmbiguous, id.Namespace, id.Name)

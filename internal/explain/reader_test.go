@@ -111,9 +111,25 @@ func TestAnEditedTriggerReplacesTheOldOne(t *testing.T) {
 	if got := r.explain(time.Time{}); got.State != Steady {
 		t.Errorf("got %s; want the corrected trigger", got.Headline)
 	}
+	if series, _ := r.Series(t.Context(), worker, time.UTC); len(series.Triggers) != 1 {
+		t.Errorf("the series has the triggers %q; want only the one with values", series.Triggers)
+	}
 	r.cluster.Triggers = 2
 	if got := r.explain(time.Time{}); got.State != Failing || got.Steps[1].Name != "value" {
 		t.Errorf("with two triggers: got %s, %v; want the failure and both values", got.Headline, got.Steps)
+	}
+}
+
+func TestAnIdleCompanionIsZeroUnlessKEDAFails(t *testing.T) {
+	r := newRig(t, companion)
+	r.read(1, decision.Outcome{Value: 40, Target: 5000, Activity: decision.ReportedActive})
+	r.scale(0)
+	r.sync(1, 0)
+	r.cluster.NotReady = true
+	r.sync(4, 0)
+	series, err := r.Series(t.Context(), worker, time.UTC)
+	if s := series.Samples; err != nil || len(s) != 3 || *s[0].Values[0] != 40 || *s[1].Values[0] != 0 || s[2].Values[0] != nil {
+		t.Errorf("got %+v, %v; want 40, 0 and a missing value", s, err)
 	}
 }
 

@@ -95,6 +95,7 @@ const (
 	CauseHPATolerance Cause = "HPATolerance"
 	CauseHPADisabled  Cause = "HPADisabled"
 	CauseKEDACooldown Cause = "KEDACooldown"
+	CauseKEDAError    Cause = "KEDAError"
 	CausePause        Cause = "Pause"
 	CauseOtherTrigger Cause = "OtherTrigger"
 	CausePodsNotReady Cause = "PodsNotReady"

@@ -170,7 +170,7 @@ func (s *situation) cooldownText() string {
 	case s.Flags.Has(history.CooldownOver):
 		parts = append(parts, fmt.Sprintf("Dashpot's %d s have ended", s.Cooldown))
 	case !s.CooldownEnd.IsZero():
-		parts = append(parts, fmt.Sprintf("Dashpot's %d s end at %s", s.Cooldown, s.clock(s.CooldownEnd)))
+		parts = append(parts, fmt.Sprintf("Dashpot's %d s (the longer of its cooldownPeriod and window) end at %s", s.Cooldown, s.clock(s.CooldownEnd)))
 	case s.Companion && s.Flags.Has(history.Awake):
 		parts = append(parts, fmt.Sprintf("scale to zero waits until the HPA has reached %s", replicas(s.floor())))
 	}

@@ -93,23 +93,20 @@ func scaledText(before, after *situation, was, is verdict) string {
 
 // series returns the numbers of each situation, with a sample of missing data after a silence.
 func (line timeline) series(interval time.Duration) Series {
-	series := Series{Triggers: []string{}}
-	for i := range line {
-		for _, t := range line[i].all() {
-			for _, trigger := range t.Triggers {
-				if !slices.Contains(series.Triggers, trigger.Query) {
-					series.Triggers = append(series.Triggers, trigger.Query)
-				}
-			}
-		}
-	}
+	series := Series{Triggers: line.triggers()}
 	for i := range line {
 		s := &line[i]
 		sample := Sample{s.At, make([]*float64, len(series.Triggers)), known(s.Desired), known(s.Decided), known(s.Current)}
 		for _, r := range s.all() {
 			for j, trigger := range r.Triggers {
-				sample.Values[slices.Index(series.Triggers, trigger.Query)] = valueOf(r.Readings[j])
+				if column := slices.Index(series.Triggers, trigger.Query); column >= 0 {
+					sample.Values[column] = valueOf(r.Readings[j])
+				}
 			}
+		}
+		// An idle companion reads nothing, but KEDA has just found every trigger inactive.
+		if s.Flags.Has(history.KEDAActivates) && !s.Flags.Has(history.KEDANotReady) && len(series.Triggers) == 1 {
+			sample.Values[0], sample.Desired = new(0.0), new(int32(0))
 		}
 		series.Samples = append(series.Samples, sample)
 		if end := s.At.Add(s.patience()); i+1 < len(line) && line[i+1].At.Sub(end) > interval {
@@ -117,4 +114,19 @@ func (line timeline) series(interval time.Duration) Series {
 		}
 	}
 	return series
+}
+
+// triggers lists the queries that have had a value, which leaves out mistyped ones.
+func (line timeline) triggers() []string {
+	queries := []string{}
+	for i := range line {
+		for _, r := range line[i].all() {
+			for j, trigger := range r.Triggers {
+				if r.Readings[j].Known && !slices.Contains(queries, trigger.Query) {
+					queries = append(queries, trigger.Query)
+				}
+			}
+		}
+	}
+	return queries
 }

@@ -28,7 +28,7 @@ type verdict struct {
 // judge returns the first cause that applies.
 func (s *situation) judge() verdict {
 	var v verdict
-	for _, rule := range []func() verdict{s.stopped, s.failing, s.idle, s.heldByKEDA, s.heldByHPA, s.constrained, s.following} {
+	for _, rule := range []func() verdict{s.stopped, s.failing, s.failingInKEDA, s.idle, s.heldByKEDA, s.heldByHPA, s.constrained, s.following} {
 		if v = rule(); v.cause != "" {
 			break
 		}
@@ -51,7 +51,7 @@ func (s *situation) action(v verdict) string {
 		text = "Not scaling"
 	case s.from() == history.Unknown, v.state == Unknown, v.state == Inactive && s.from() == 0:
 		text = string(v.state)
-	case v.state == Paused, v.state == Steady, v.state == Inactive:
+	case v.state == Paused, v.state == Steady, v.state == Inactive, v.cause == CauseKEDAError:
 		text = fmt.Sprintf("%s at %s", v.state, replicas(s.from()))
 	case v.state == ScalingUp, v.cause == CauseFallback && s.Decided > s.from():
 		text = fmt.Sprintf("Scaling up from %d to %s", s.from(), replicas(s.Decided))
@@ -106,7 +106,7 @@ func (s *situation) idle() verdict {
 	v := verdict{state: Inactive, cause: CauseNoActivity, reason: "no trigger is active", because: "no trigger is above its activation threshold"}
 	switch awake := s.Flags.Has(history.Awake); {
 	case s.Job && awake:
-		return verdict{state: Steady, cause: CauseMetric, reason: "KEDA starts jobs", because: "KEDA starts jobs by its scalingStrategy; " + s.demand()}
+		return verdict{state: Steady, cause: CauseMetric, reason: "KEDA starts jobs", because: s.demand() + ", and KEDA starts jobs for them up to maxReplicaCount"}
 	case s.Flags.Has(history.KEDAActivates):
 		v.because = "KEDA has found no active trigger"
 		v.next = &Next{Text: "KEDA activates the workload at the first poll that finds a trigger active."}
@@ -145,7 +145,11 @@ func (s *situation) constrained() verdict {
 	case s.Flags.Has(history.CooldownOver) && s.Decided < s.from():
 		return verdict{cause: CauseCooldown, reason: "the cooldown has ended", because: fmt.Sprintf("no trigger has been active for the %d s cooldown", s.Cooldown)}
 	case s.Desired < s.floor() && s.Decided == s.floor() && s.Decided == s.from():
-		return verdict{state: Steady, cause: CauseMinimum, reason: "at the minimum", because: fmt.Sprintf("%s, but the minimum is %d", s.demand(), s.floor())}
+		v := verdict{state: Steady, cause: CauseMinimum, reason: "at the minimum", because: fmt.Sprintf("%s, but the minimum is %d", s.demand(), s.floor())}
+		if s.Flags.Has(history.CanScaleToZero) {
+			v.because += " while the workload is active"
+		}
+		return v
 	}
 	return verdict{}
 }

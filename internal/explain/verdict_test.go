@@ -139,6 +139,18 @@ func TestCause(t *testing.T) {
 			play: func(r *rig) { r.scale(1); r.cluster.OtherActive = "s1-mail"; r.sync(1, 0) }, state: Holding, cause: CauseOtherTrigger,
 			headline: "Holding 1 replica: trigger s1-mail is active",
 		},
+		"KEDA's error": {
+			play: func(r *rig) { r.sync(1, 40); r.cluster.NotReady = true }, state: Failing, cause: CauseKEDAError, fix: "kubectl describe scaledobject worker",
+			headline: "Failing at 8 replicas: KEDA reports that the ScaledObject is not Ready.",
+		},
+		"paused ScaledJob": {
+			play: func(r *rig) {
+				r.cluster.Job = true
+				r.sync(1, 40)
+				r.cluster.Pause, r.cluster.Replicas = observed.Paused, -1
+			},
+			state: Paused, cause: CausePause, fix: "kubectl annotate scaledjob worker", headline: "Paused: KEDA is paused",
+		},
 		"pause": {
 			play: func(r *rig) {
 				r.sync(1, 40)

@@ -140,7 +140,9 @@ func (r *Record) observe(w *observed.Workload) {
 	r.Job, r.Policies, r.Pause, r.Polling = w.Job, w.Triggers, w.Pause, seconds(w.Polling)
 	r.HPABehavior, r.Restraint, r.Ready = summarize(w.Behavior), w.Restraint, w.Ready
 	r.OtherReplicas, r.Other = w.Other.Replicas, w.Other.Name
-	r.Flags &^= OtherActive
+	if r.Flags &^= OtherActive | KEDANotReady; w.NotReady {
+		r.Flags |= KEDANotReady
+	}
 	r.KEDACooldownEnd = r.kedaCooldownEnd(w)
 	if !r.Flags.Has(Awake) && r.Current > 0 && w.OtherActive != "" {
 		r.Flags, r.Other = r.Flags|OtherActive, w.OtherActive

@@ -77,6 +77,8 @@ const (
 	HPADisabled
 	StoreDown
 	APIServerDown
+	// KEDANotReady is set if KEDA reports an error. Its message may have credentials, and is not kept.
+	KEDANotReady
 )
 
 // SettleTime is long enough for most pods to become ready.

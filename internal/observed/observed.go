@@ -22,6 +22,8 @@ type Workload struct {
 	Polling time.Duration
 	// LastActive is KEDA's last poll that found a trigger active, or zero.
 	LastActive time.Time
+	// NotReady is true if KEDA reports an error of the object or of one of its triggers.
+	NotReady bool
 	// OtherActive names another trigger that is active.
 	OtherActive string
 

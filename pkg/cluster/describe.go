@@ -36,8 +36,10 @@ func (o *Observer) Describe(ref scaling.Ref, metric string) (w *observed.Workloa
 	if so, ok := informer.Get[scaledObject](o.scaledObjects, ref.Namespace, ref.Name); ok {
 		return o.describeScaledObject(so, metric), false
 	}
-	if _, ok := informer.Get[scaledJob](o.scaledJobs, ref.Namespace, ref.Name); ok {
-		return &observed.Workload{Job: true, Replicas: -1, Ready: -1}, false
+	if job, ok := informer.Get[scaledJob](o.scaledJobs, ref.Namespace, ref.Name); ok {
+		w = &observed.Workload{Job: true, Replicas: -1, Ready: -1}
+		job.activity.describe(w)
+		return w, false
 	}
 	return nil, o.scaledObjects.Synced() && o.scaledJobs.Synced()
 }
@@ -48,14 +50,9 @@ func (o *Observer) describeScaledObject(so *scaledObject, metric string) *observ
 		return ok && (isCompanion(metric) || strings.EqualFold(name, metric)) // a companion reads all of them
 	}
 	w := o.describeTarget(so.Namespace, so.target)
-	w.Pause, w.Polling, w.LastActive = so.activity.pause, so.activity.polling, so.activity.last
+	so.activity.describe(w)
 	if i := slices.IndexFunc(so.activity.active, func(name string) bool { return !own(name) }); i >= 0 {
 		w.OtherActive = so.activity.active[i]
-	}
-	for _, t := range so.triggers {
-		if t.external {
-			w.Triggers++
-		}
 	}
 	if h, ok := informer.Get[hpa](o.hpas, so.Namespace, so.hpaName); ok {
 		h.activity.describe(w, own)
@@ -72,12 +69,14 @@ func (o *Observer) describeTarget(namespace string, t target) *observed.Workload
 	return &observed.Workload{Replicas: -1, Ready: -1}
 }
 
-// kedaActivity is what KEDA last did with a ScaledObject.
+// kedaActivity is what KEDA last did with a ScaledObject or ScaledJob.
 type kedaActivity struct {
-	pause   string
-	polling time.Duration
-	last    time.Time
-	active  []string // metric names, sorted
+	external int // triggers
+	notReady bool
+	pause    string
+	polling  time.Duration
+	last     time.Time
+	active   []string // metric names, sorted
 }
 
 // defaultPollingSeconds is KEDA's default pollingInterval.
@@ -87,6 +86,14 @@ func newKEDAActivity(m *manifest, annotations map[string]string) kedaActivity {
 	a := kedaActivity{
 		polling: time.Duration(valueOr(m.Spec.PollingInterval, defaultPollingSeconds)) * time.Second,
 		last:    m.Status.LastActiveTime.Time,
+	}
+	for _, t := range m.Spec.Triggers {
+		if newTrigger(t.Type, t.MetricType, t.Metadata).external {
+			a.external++
+		}
+	}
+	for _, c := range m.Status.Conditions {
+		a.notReady = a.notReady || c.Type == "Ready" && (c.Status == "False" || c.Reason == "PartialTriggerError")
 	}
 	for _, name := range []string{observed.PausedScaleOut, observed.PausedScaleIn, observed.Paused} {
 		if isSet(annotations, name) {
@@ -103,6 +110,10 @@ func newKEDAActivity(m *manifest, annotations map[string]string) kedaActivity {
 	}
 	slices.Sort(a.active)
 	return a
+}
+
+func (a *kedaActivity) describe(w *observed.Workload) {
+	w.Triggers, w.NotReady, w.Pause, w.Polling, w.LastActive = a.external, a.notReady, a.pause, a.polling, a.last
 }
 
 // hpaActivity is what an HPA did at its last sync.

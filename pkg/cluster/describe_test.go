@@ -19,7 +19,7 @@ pollingInterval: 10
 triggers: [{type: external-push}, {type: kafka}, {type: rabbitmq}]`)
 		object.SetAnnotations(map[string]string{observed.PausedScaleIn: "true", observed.Paused: "false"})
 		object.Object["status"] = *clustertest.Parse[map[string]any](t,
-			`{lastActiveTime: "1999-12-31T23:59:00Z", triggersActivity: {cpu: {isActive: true}, s0-jobs: {isActive: true}, s1-lag: {}, s2-mail: {isActive: true}}}`)
+			`{conditions: [{type: Ready, status: Unknown, reason: PartialTriggerError}], lastActiveTime: "1999-12-31T23:59:00Z", triggersActivity: {cpu: {isActive: true}, s0-jobs: {isActive: true}, s1-lag: {}, s2-mail: {isActive: true}}}`)
 		target := deployment(new(int32(8)), 8)
 		target.Status.ReadyReplicas = 5
 		_, o := inCluster(t, object, target, kedaHPA(t,
@@ -40,7 +40,7 @@ conditions: [{type: ScalingActive, status: "True"}, {type: AbleToScale, reason: 
 			t.Fatalf("got %+v, gone %v", got, gone)
 		}
 		want := observed.Workload{
-			Replicas: 8, Ready: 5, Triggers: 1, Pause: observed.PausedScaleIn, Polling: 10 * time.Second, LastActive: got.LastActive, OtherActive: "s2-mail",
+			Replicas: 8, Ready: 5, Triggers: 1, NotReady: true, Pause: observed.PausedScaleIn, Polling: 10 * time.Second, LastActive: got.LastActive, OtherActive: "s2-mail",
 			Behavior: got.Behavior, Restraint: algorithm.ScaleDownStabilized, Other: observed.Metric{Name: "s1-lag", Replicas: 6},
 		}
 		if *got != want {
@@ -53,6 +53,18 @@ conditions: [{type: ScalingActive, status: "True"}, {type: AbleToScale, reason: 
 			if got, gone := o.Describe(scaling.Ref{Kind: kind, Namespace: "shop", Name: "deleted"}, "jobs"); got != nil || gone != want {
 				t.Errorf("a missing %s: got %+v, gone %v; want gone %v", kind, got, gone, want)
 			}
+		}
+	})
+}
+
+func TestDescribeAScaledJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		object := clustertest.Object(t, "ScaledJob", "triggers: [{type: external}, {type: kafka}]")
+		object.SetAnnotations(map[string]string{observed.Paused: "true"})
+		_, o := inCluster(t, object)
+		want := observed.Workload{Job: true, Replicas: -1, Ready: -1, Triggers: 1, Pause: observed.Paused, Polling: 30 * time.Second}
+		if got, _ := o.Describe(worker, "jobs"); got == nil || *got != want {
+			t.Errorf("got %+v, want %+v", got, want)
 		}
 	})
 }

@@ -122,6 +122,11 @@ type statusManifest struct {
 	TriggersActivity map[string]struct {
 		IsActive bool `json:"isActive"`
 	} `json:"triggersActivity"`
+	Conditions []struct {
+		Type   string `json:"type"`
+		Status string `json:"status"`
+		Reason string `json:"reason"`
+	} `json:"conditions"`
 }
 
 // hpaSyncSeconds is the HPA controller's default sync period.
@@ -280,11 +285,17 @@ func (so *scaledObject) otherWakes(asking int) bool {
 // scaledJob is what is used of a ScaledJob.
 type scaledJob struct {
 	metav1.ObjectMeta
-	stored []triggerauth.Trigger
+	stored   []triggerauth.Trigger
+	activity kedaActivity
 }
 
 func newScaledJob(u *unstructured.Unstructured) *scaledJob {
-	return &scaledJob{informer.Identity(u), triggerauth.TriggersOf(u)}
+	job := &scaledJob{ObjectMeta: informer.Identity(u), stored: triggerauth.TriggersOf(u)}
+	var m manifest // a ScaledJob has the same fields for this
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &m) == nil {
+		job.activity = newKEDAActivity(&m, u.GetAnnotations())
+	}
+	return job
 }
 
 func valueOr(p *int32, otherwise int32) int32 {
