@@ -320,7 +320,7 @@ func (s *stores) owner(ctx context.Context) (*node, error) {
 // the node has no record.
 func (n *node) version(ctx context.Context) (version string, err error) {
 	err = n.on(ctx, func(ctx context.Context, client *redis.Client) error {
-		keys, err := client.Keys(ctx, "dashpot:*ScaledObject*").Result()
+		keys, err := client.Keys(ctx, "dashpot:{*ScaledObject*").Result()
 		if err == nil && len(keys) > 0 {
 			version, err = client.HGet(ctx, keys[0], "version").Result()
 		}

@@ -112,7 +112,7 @@ func testScaler(t *testing.T, c container) {
 			t.Fatalf("a queue of 3 is %v", value)
 		}
 	}
-	if keys, err := jobs.Keys(ctx, "dashpot:*").Result(); err != nil || len(keys) == 0 {
+	if keys, err := jobs.Keys(ctx, "dashpot:{*").Result(); err != nil || len(keys) == 0 {
 		t.Errorf("Redis has the records %q, %v; want one", keys, err)
 	}
 	end := asRoot("kill", "-TERM", strconv.Itoa(cmd.Process.Pid)) // sudo passes it on
