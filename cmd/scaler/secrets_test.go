@@ -228,6 +228,10 @@ func TestPlantedSecrets(t *testing.T) {
 	}
 	ask(served, 12)
 	ask(failing, none)
+	until(t, "the history has every workload", func() bool {
+		shown["/v1/workloads"] = p.get(t, "/v1/workloads")
+		return strings.Contains(shown["/v1/workloads"], fmt.Sprintf(`"total": %d,`, len(served)+len(failing)))
+	})
 	dump(t, records, shown)
 	records.Kill()
 	ask(failing, none)
@@ -314,6 +318,9 @@ func dump(t *testing.T, records *redistest.Server, shown map[string]string) {
 		t.Fatal(err)
 	}
 	for _, key := range keys {
+		if client.Type(t.Context(), key).Val() != "hash" { // the others have only names and numbers
+			continue
+		}
 		fields, err := client.HGetAll(t.Context(), key).Result()
 		if err != nil {
 			t.Fatal(err)
