@@ -780,6 +780,8 @@ spec:
         - --redis-tls-cert=/etc/dashpot/redis-tls/tls.crt
         - --redis-tls-key=/etc/dashpot/redis-tls/tls.key
         - "--redis-tls-server-name=redis.example"
+        - --history=0
+        - --history-max-mib=128
         - --source-timeout=10s
         - --source-max-response-bytes=134217728
         - --source-max-connections=8
@@ -942,6 +944,8 @@ spec:
         - --redis-tls-cert=/etc/dashpot/redis-tls/tls.crt
         - --redis-tls-key=/etc/dashpot/redis-tls/tls.key
         - "--redis-tls-server-name=redis.example"
+        - --history=0
+        - --history-max-mib=128
         - --source-timeout=10s
         - --source-max-response-bytes=134217728
         - --source-max-connections=8
@@ -1114,14 +1118,14 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} receives errors from Dashpot instead of metric values.'
-        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
+        description: For the cause, run dashpot explain NAME -n NAMESPACE, or check the object's Events.
     - alert: DashpotPolicyHeld
       expr: max by (namespace, kind, name, record) (dashpot_policy_held) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has its replica count held because of a failure.'
-        description: For the cause, check the object's Events or GET /v1/policies/NAMESPACE/NAME.
+        description: For the cause, run dashpot explain NAME -n NAMESPACE, or check the object's Events.
     - alert: DashpotStoreAway
       expr: max by (job) (dashpot_degraded_policies{dependency="store"}) > 0
       for: 5m
