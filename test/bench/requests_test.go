@@ -170,7 +170,9 @@ func BenchmarkScaledObjects(b *testing.B) {
 				}
 				return s.poll(o)
 			}
-			openLoop(sized(max(n, 60*rate)), rate, poll).check(b)
+			// A trigger's first poll costs several times more, which two cores cannot do at this rate.
+			closedLoop(n, 4, poll).check(b)
+			openLoop(sized(30*rate), rate, poll).check(b)
 			reportUsage(b, s, d, func() { openLoop(sized(180*rate), rate, poll).report(b, "poll-") })
 			report(b, float64(3*rate), "calls/s")
 		})
