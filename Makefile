@@ -109,6 +109,10 @@ conformance-sample: ## Compare the algorithm with the HPA controller on a sample
 e2e-build: $(DASHPOT_HELM) ## Build and cache the control plane and Helm
 	$(GO) run ./test/e2e/cmd/cluster --build-only
 
+lint-brokers: $(TOOLS)/golangci-lint ## Lint the scaler host and its tests, which compiles KEDA
+	cd scalerhost && GOFLAGS="$$GOFLAGS $(QUICK)" $(LINT)
+	cd test/brokers && $(LINT)
+
 e2e: ## Run the end-to-end tests (SUITES selects directories of test/, ARGS adds flags)
 	$(E2E) -p 2 $(addprefix ./test/,$(SUITES)) $(ARGS)
 
@@ -135,10 +139,6 @@ image-test: ## Check reproducible builds for all platforms, and the Dockerfile
 test-brokers: ## Test the scaler host on RabbitMQ, PostgreSQL, NATS, kfake and goaws
 	cd scalerhost && $(GO) test $(QUICK) ./internal/host
 	cd test/brokers && $(GO) test -count 1 -timeout $(E2E_TIMEOUT) . $(ARGS)
-
-lint-brokers: $(TOOLS)/golangci-lint ## Lint the scaler host and its tests, which compiles KEDA
-	cd scalerhost && GOFLAGS="$$GOFLAGS $(QUICK)" $(LINT)
-	cd test/brokers && $(LINT)
 
 test-redis-compat: $(REDIS_SERVERS) ## Test on Redis 6.2 and Valkey (needs micromamba or REDIS_SERVERS)
 	for server in $(abspath $^); do \

@@ -17,7 +17,7 @@ func TestNATSJetStream(t *testing.T) {
 	dir, err := distribution.Fetch("nats", distribution.Package{Name: "nats-server"})
 	check(t, err)
 	port, monitoring := freePort(t), freePort(t)
-	cmd := exec.Command(filepath.Join(dir, "root/usr/sbin/nats-server"), "-a", "127.0.0.1", "-p", port, "-m", monitoring, "-js", "-sd", t.TempDir())
+	cmd := exec.Command(filepath.Join(dir, "root", "usr", "sbin", "nats-server"), "-a", "127.0.0.1", "-p", port, "-m", monitoring, "-js", "-sd", t.TempDir())
 	server := scalerhosttest.Serve(t, cmd, "127.0.0.1:"+port)
 	conn, err := nats.Connect("127.0.0.1:"+port, nats.Timeout(time.Minute), nats.NoReconnect())
 	check(t, err)

@@ -50,9 +50,9 @@ func startPostgreSQL(t *testing.T, setup string) (port string) {
 	dir, err := os.MkdirTemp("", "dashpot-postgresql-")
 	check(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	run(exec.Command("cp", "-a", filepath.Join(cached, "root/usr"), dir))
-	bin, _ := filepath.Glob(filepath.Join(dir, "usr/lib/postgresql/*/bin"))
-	libraries, _ := filepath.Glob(filepath.Join(dir, "usr/lib/*-linux-*"))
+	run(exec.Command("cp", "-a", filepath.Join(cached, "root", "usr"), dir))
+	bin, _ := filepath.Glob(filepath.Join(dir, "usr", "lib", "postgresql", "*", "bin"))
+	libraries, _ := filepath.Glob(filepath.Join(dir, "usr", "lib", "*-linux-*"))
 	command := func(args ...string) *exec.Cmd {
 		args[0] = filepath.Join(bin[0], args[0])
 		if os.Getuid() == 0 {
