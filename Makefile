@@ -76,8 +76,9 @@ docs: ## Generate the reference tables and pictures in docs/
 
 ##@ Checks that CI runs
 
-# These packages have no concurrent code, and the race detector slows them tenfold.
-SEQUENTIAL := pkg/algorithm pkg/activation pkg/decision pkg/policy pkg/source/internal/cron internal/archtest test/compat tools/docgen
+# The race detector slows these packages tenfold. Of their code, only the simulator runs
+# anything concurrently, and the tests of internal/cli cover that.
+SEQUENTIAL := pkg/algorithm pkg/activation pkg/decision pkg/policy pkg/source/internal/cron internal/simulate internal/trace internal/migrate internal/archtest test/compat tools/docgen
 test: ## Run the unit and integration tests with the race detector
 	$(GO) test $(addprefix ./,$(SEQUENTIAL))
 	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -race -gcflags=all=-dwarf=false '-gcflags=k8s.io/...=-l -dwarf=false' -p 6 \
