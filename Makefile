@@ -76,8 +76,7 @@ docs: ## Generate the reference tables and pictures in docs/
 
 ##@ Checks that CI runs
 
-# The race detector slows these packages tenfold. Of their code, only the simulator runs
-# anything concurrently, and the tests of internal/cli cover that.
+# These packages have no concurrent code, and the race detector slows them tenfold.
 SEQUENTIAL := pkg/algorithm pkg/activation pkg/decision pkg/policy pkg/source/internal/cron internal/simulate internal/trace internal/migrate internal/archtest test/compat tools/docgen
 test: ## Run the unit and integration tests with the race detector
 	$(GO) test $(addprefix ./,$(SEQUENTIAL))
